@@ -1,5 +1,6 @@
 /**
- * Runs one command in a new container with the settings of a service.
+ * Plans a "fresh container": a new container with the settings of a service, in which the user runs one command, as
+ * with `docker compose run`. This file builds its spec, and chooses its node.
  *
  * The container is the task of a temporary service, because only tasks get secrets and can join networks that aren't
  * attachable. The task itself only waits, and the command is executed inside it: swarm can neither delay a task until
@@ -19,7 +20,7 @@ import { aliasesOf, isWanted } from '../services/tasks';
 import type { SwarmSnapshot } from '../snapshot';
 import { stackOf } from '../specs';
 
-/** Label of such a service and of its container, with the stack of the original. */
+/** Label of the temporary service and of its container. Its value is the stack of the original service. */
 export const FRESH_LABEL = 'pulumi-swarm.fresh';
 
 export function isFresh({ Spec }: ApiService): boolean {
@@ -28,8 +29,8 @@ export function isFresh({ Spec }: ApiService): boolean {
 
 /** True if the task of a temporary service has ended. Until then, somebody's command may be running in it. */
 export function isStale({ ID }: ApiService, tasks: readonly ApiTask[]): boolean {
-  const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
-  return own.length > 0 && !own.some(isWanted);
+  const serviceTasks = tasks.filter(({ ServiceID }) => ServiceID === ID);
+  return serviceTasks.length > 0 && !serviceTasks.some(isWanted);
 }
 
 /** The shell that waits in the container, and the mounts that it needs. */
@@ -40,15 +41,20 @@ export interface WaitingShell {
 
 export const IMAGE_SHELL: WaitingShell = { command: ['/bin/sh'], mounts: [] };
 
-const LENT_FOLDER = '/.pulumi-swarm';
+/** Where the container has the node's shell and its libraries. */
+const SHELL_FOLDER = '/.pulumi-swarm';
 
-/** For an image without a shell: returns the node's own, mounted read-only. @param libraries the output of `ldd` for it */
+/**
+ * For an image without a shell: mounts the node's shell and its libraries read-only, and starts it with their loader.
+ * @param program the path of the shell on the node
+ * @param libraries the output of `ldd` for that shell
+ */
 export function nodeShell(program: string, libraries: string): WaitingShell {
-  const inside = (file: string): string => `${LENT_FOLDER}/${file.slice(file.lastIndexOf('/') + 1)}`;
+  const inside = (file: string): string => `${SHELL_FOLDER}/${file.slice(file.lastIndexOf('/') + 1)}`;
   const files = [...libraries.matchAll(/(\/\S+) \(0x/g)].map(([, file = '']) => file);
   const loader = files.find((file) => /\/ld[-\d.][^/]*$/.test(file));
   return {
-    command: [...(loader ? [inside(loader), '--library-path', LENT_FOLDER] : []), inside(program)],
+    command: [...(loader ? [inside(loader), '--library-path', SHELL_FOLDER] : []), inside(program)],
     mounts: [program, ...files].map((file) => ({ Type: 'bind', Source: file, Target: inside(file), ReadOnly: true })),
   };
 }
@@ -57,7 +63,7 @@ export function nodeShell(program: string, libraries: string): WaitingShell {
 const WAIT = `trap 'kill -TERM -1; while kill -0 -1; do sleep 0.1 || read -r -t 0.1 _; done; exit 0' TERM
 while :; do read -r _; done`;
 
-/** Swarm allows 63 characters. */
+/** Returns `shop_web-fresh-<suffix>`, shortened to the 63 characters that swarm allows. */
 export function freshName({ Name }: ServiceSpec, suffix: string): string {
   return `${Name.slice(0, 56 - suffix.length)}-fresh-${suffix}`;
 }
@@ -77,7 +83,7 @@ export interface FreshSettings {
 export function freshSpec(original: ServiceSpec, { name, node, shell, user }: FreshSettings): ServiceSpec {
   const { ContainerSpec: container = { Image: '' }, Networks, Resources } = original.TaskTemplate;
   const Labels = { [FRESH_LABEL]: stackOf(original) ?? '' };
-  // The name of the service has to lead to its tasks, not to this container.
+  // These hosts entries are dropped, as the service's name has to lead to its real tasks, not to this container.
   const linesToItself = aliasesOf(original.TaskTemplate).map((alias) => `127.0.0.1 ${alias}`);
   return {
     Name: name,
@@ -111,21 +117,28 @@ export function freshSpec(original: ServiceSpec, { name, node, shell, user }: Fr
   };
 }
 
-/** Returns the program that gets a command as its arguments, as with `docker compose run`. */
+/** Returns the service's entrypoint, or else the image's. It gets the user's command as its arguments. */
 export function entrypointOf({ TaskTemplate }: ServiceSpec, ofImage: readonly string[]): string[] {
   const words = TaskTemplate.ContainerSpec?.Command ?? ofImage;
   return words.join('') === '' ? [] : [...words];
 }
 
-export interface FreshPlaces {
+/** The nodes on which a fresh container may run. */
+export interface FreshNodes {
   /** In order of preference: nodes that run the service, then nodes that ran it, as both have its image. */
   nodes: ApiNode[];
-  /** Volumes that the node has to have already, as the swarm doesn't tell where they are. */
+  /** Volumes whose node the swarm doesn't know. The caller has to check that the chosen node has them. */
   unlocated: string[];
 }
 
-/** Returns where a fresh container may run. @param named the user's choice @throws Error if there is no such node */
-export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?: ApiNode): FreshPlaces {
+/**
+ * Returns the nodes on which a fresh container may run. A service with local volumes needs a node that has its data; if
+ * that node is unknown, the user has to name it. Any node must also be active, and fit the service's constraints,
+ * platform and image.
+ * @param named the node that the user has chosen with --node
+ * @throws Failure if no node qualifies
+ */
+export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?: ApiNode): FreshNodes {
   const { ID, Spec } = service;
   const volumes = localNames(volumeMounts(Spec)).filter((volume) => !disposableOf(Spec).includes(volume));
   const homes = volumes.length === 0 ? snapshot.nodes : nodesWithVolumes(service, volumes, snapshot);
@@ -141,6 +154,7 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
   if (named && homes.length > 0 && !homes.includes(named)) {
     throw refuse(`${nameOf(named)} does not have its data`, `use ${nodesText(homes)}, with ${volumesText(volumes)}`);
   }
+  // A pinned service whose node is gone has no homes, and naming another node doesn't help.
   const mayChoose = isUnlocated || homes.length > 0;
   const allowed = named && mayChoose ? [named] : homes;
   const fits = (node: ApiNode): boolean =>
@@ -155,7 +169,8 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
   }
   const rankOf = (node: ApiNode): number => {
     const tasks = snapshot.tasks.filter(({ ServiceID, NodeID }) => ServiceID === ID && NodeID === node.ID);
-    return tasks.some(isWanted) ? 0 : 2 - Math.sign(tasks.length);
+    if (tasks.some(isWanted)) return 0;
+    return tasks.length > 0 ? 1 : 2;
   };
   const nodes = allowed
     .filter(fits)
@@ -164,12 +179,13 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
 }
 
 /**
- * Returns the nodes with a service's data. For an unpinned job, the live copy counts, as the volume may have moved
- * since the job's last run.
+ * Returns the nodes with a service's data: normally its homes. For an unpinned service without a home, and for an
+ * unpinned job, the live copies decide if a node has them all, as a volume may have moved since a job's last run.
  */
 function nodesWithVolumes(service: ApiService, volumes: readonly string[], snapshot: SwarmSnapshot): ApiNode[] {
-  const own = nodesWithDataOf(service, snapshot);
-  if (pinOf(service.Spec) || (own.length > 0 && !isAnyJob(service.Spec))) return own;
+  const homes = nodesWithDataOf(service, snapshot);
+  if (pinOf(service.Spec)) return homes;
+  if (homes.length > 0 && !isAnyJob(service.Spec)) return homes;
   const live = snapshot.nodes.filter((node) => volumes.every((volume) => liveNodes(volume, snapshot).includes(node)));
-  return live.length > 0 ? live : own;
+  return live.length > 0 ? live : homes;
 }

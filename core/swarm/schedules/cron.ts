@@ -16,7 +16,7 @@ interface Field {
   name: string;
   least: number;
   most: number;
-  /** Default: `most`. A step of a whole hour or day is usual in crontabs, and means the first value. */
+  /** Default: `most`. Steps of 60 minutes and of 24 hours are usual in crontabs, and select only the first value. */
   longestStep?: number;
   /** Names of the values, from `least` on. */
   names?: readonly string[];
@@ -50,38 +50,42 @@ export function parseCron(expression: string): CronTimes | { problem: string } {
   if (prefix !== undefined)
     return { problem: `remove ${prefix.trim()}, and set \`timeZone: ${zone}\` beside the schedule` };
   const text = expression.trim().toLowerCase();
-  const parts = (NICKNAMES.get(text) ?? text).split(/[ \t]+/);
-  if (parts.length !== FIELDS.length) {
+  const fieldTexts = (NICKNAMES.get(text) ?? text).split(/[ \t]+/);
+  if (fieldTexts.length !== FIELDS.length) {
     const fields = FIELDS.map(({ name }) => name).join(', ');
     return { problem: `must be five fields (${fields}) as in '15 4 * * 1-5', or @hourly, @daily, @weekly, @monthly` };
   }
   const values: number[][] = [];
   for (const [index, field] of FIELDS.entries()) {
-    const items = (parts[index] ?? '').split(',').map((item) => parseItem(item, field));
+    const items = (fieldTexts[index] ?? '').split(',').map((item) => parseItem(item, field));
     const problem = items.find((item) => typeof item === 'string');
     if (problem !== undefined) return { problem: `${field.name}: ${problem}` };
     values.push(ascending(items.flat() as number[]));
   }
   const [minutes = [], hours = [], days = [], months = [], weekdays = []] = values;
-  // As in Vixie cron and cronie, a field that begins with * counts as unrestricted, even with a step.
-  const dayRule = [parts[2], parts[4]].some((part) => part?.startsWith('*')) ? 'and' : 'or';
-  if (dayRule === 'and' && !months.some((month) => days.some((day) => day <= (DAYS_IN_MONTH[month - 1] ?? 0)))) {
+  // If both the day of the month and the weekday are restricted, either may match: `0 0 1 * mon` runs on the 1st and on
+  // Mondays. As in Vixie cron and cronie, a field that begins with * counts as unrestricted, even with a step.
+  const dayRule = [fieldTexts[2], fieldTexts[4]].some((fieldText) => fieldText?.startsWith('*')) ? 'and' : 'or';
+  const hasRealDate = months.some((month) => days.some((day) => day <= (DAYS_IN_MONTH[month - 1] ?? 0)));
+  if (dayRule === 'and' && !hasRealDate) {
     return { problem: 'would never run: its months have no such day' };
   }
   return { minutes, hours, days, months, weekdays: ascending(weekdays.map((day) => day % 7)), dayRule };
 }
 
-/** Returns the values of an entry of a list, or its problem. */
+/** Returns the values of one item of a field, such as 1, 3 and 5 for `1-5/2`; or a string with its problem. */
 function parseItem(item: string, { least, most, longestStep = most, names = [] }: Field): number[] | string {
   const match = ITEM.exec(item);
   if (!match) return 'must be *, a number, a range such as 1-5, a step such as */2, or a list of these';
   const [, first, last, step] = match;
-  const valueOf = (word: string, place: number): number => {
+  const valueOf = (word: string, nameIndex: number): number => {
     if (/^\d+$/.test(word)) return Number(word);
-    return place === -1 ? NaN : least + place;
+    return nameIndex === -1 ? NaN : least + nameIndex;
   };
   const from = first === undefined ? least : valueOf(first, names.indexOf(first));
+  // Without an end, `*` and `5/10` run up to the field's last value, and a plain `5` is only itself.
   const openEnd = first === undefined || step !== undefined ? most : from;
+  // Sunday is both 0 and 7: `fri-sun` ends at 7, but `sun-sun` ends where it begins.
   const to = last === undefined ? openEnd : valueOf(last, last === first ? from - least : names.lastIndexOf(last));
   if (![from, to].every((value) => value >= least && value <= most)) {
     return `${item} is not within ${least}-${most}${names.length > 0 ? ` or ${names[0]}-${[...new Set(names)].at(-1)}` : ''}`;
@@ -96,7 +100,10 @@ function ascending(values: readonly number[]): number[] {
   return [...new Set(values)].sort((one, other) => one - other);
 }
 
-/** Returns the times as the managers' program takes them: `15 4 * * 1,2,3,4,5 and`, where * stands for all values. */
+/**
+ * Formats the times for the shell program that starts scheduled jobs on the managers: `15 4 * * 1,2,3,4,5 and`, where *
+ * stands for all values.
+ */
 export function formatTimes({ minutes, hours, days, months, weekdays, dayRule }: CronTimes): string {
   const list = (values: readonly number[], count: number): string => (values.length === count ? '*' : values.join());
   return [list(minutes, 60), list(hours, 24), list(days, 31), list(months, 12), list(weekdays, 7), dayRule].join(' ');
@@ -110,8 +117,10 @@ export function timeZoneProblem(name: string): string | undefined {
   const problem = 'must be UTC, or a region and city of the tz database such as Europe/Berlin';
   const known = knownZone(name);
   if (known === undefined) return problem;
-  if (ZONE.test(name) && (known === name || known.toLowerCase() !== name.toLowerCase())) return undefined;
-  // An abbreviation stands for a zone that is rarely meant: EST for America/Panama.
+  // Node.js may return an entirely different name for a valid one, if the zone has two.
+  const hasWrongCase = known !== name && known.toLowerCase() === name.toLowerCase();
+  if (ZONE.test(name) && !hasWrongCase) return undefined;
+  // Suggest the name that Node.js has, except for an abbreviation, whose zone is rarely meant: EST is America/Panama.
   const isAbbreviation = /^[a-z]{3}$/i.test(name) && known !== 'UTC';
   return ZONE.test(known) && !isAbbreviation ? `must be written ${known}` : problem;
 }

@@ -1,14 +1,18 @@
 /**
- * The form of a scheduled job in the swarm. Its labels hold the schedule and the report of its runs, so all managers
- * share them. They are also used by operations/schedules/program and stacks/visualizer/visualizer/schedules.go.
+ * Reads and writes the spec of a scheduled job. In the swarm, such a job is an ordinary service whose tasks aren't
+ * restarted. Between runs, it has a constraint that no node meets (BETWEEN_RUNS), so no other change can start it.
+ * Unlike scaling to 0, that keeps the logs of the last runs. To start a run, a timer on a manager swaps that constraint
+ * for one that every node meets (DURING_RUN), and raises `ForceUpdate`.
  *
- * It is a service that isn't restarted, and none of swarm's jobs: those run at every update, run again after a failure
- * when the leader changes, and never lose their old tasks (swarmkit, jobs/replicated/reconciler.go and task_reaper.go).
- * Between runs, it has a constraint that no node meets, so no other change can start it. Unlike scaling to 0, that
- * keeps the logs of the last runs.
+ * The service's labels store the schedule, and the "report": the times and the result of its last run. So all managers
+ * share them. The labels are also used by operations/schedules/program and stacks/visualizer/visualizer/schedules.go.
  *
- * One gap remains, between the end of a run and its record. Swarm compares the spec with the task that has reported last
- * (swarmkit, UpdatableTasksInSlot). If a node returns then and reports a task of an earlier run, swarm may repeat the run.
+ * Swarm's own job modes don't fit: such jobs run at every update, run again after a failure when the leader changes,
+ * and never lose their old tasks (swarmkit, jobs/replicated/reconciler.go and task_reaper.go).
+ *
+ * Known limit: swarm may repeat a run that has ended, but isn't recorded yet, if a node returns in that moment and
+ * reports a task of an earlier run. Swarm compares the spec with the task that has reported last (swarmkit,
+ * UpdatableTasksInSlot).
  */
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { forceUpdateOf } from '../specs';
@@ -18,7 +22,7 @@ const SCHEDULE = 'pulumi-swarm.schedule';
 const TIMES = 'pulumi-swarm.schedule.times';
 const TIME_ZONE = 'pulumi-swarm.schedule.time-zone';
 const SUSPENDED = 'pulumi-swarm.schedule.suspended';
-/** Begins the labels that change with each run. */
+/** Prefix of the labels that change with each run. */
 const REPORT = 'pulumi-swarm.run.';
 
 const BETWEEN_RUNS = 'node.id==between-runs';
@@ -36,7 +40,7 @@ export interface JobState {
   isSuspended: boolean;
   /** True from the start of a run until a manager has recorded its result. */
   isRunning: boolean;
-  /** The next time. Undefined after a change of the schedule, until a manager has seen it. */
+  /** When the next run is due. Undefined after a change of the schedule, until a manager has seen it. */
   due?: number;
   /** Start of the last run. */
   started?: number;
@@ -45,7 +49,7 @@ export interface JobState {
   /** When the last run ended. */
   at?: number;
   reason?: string;
-  /** A time that was skipped since then. */
+  /** A scheduled time that has passed without a run since the last run. */
   missed?: number;
 }
 
@@ -113,7 +117,7 @@ export function withSchedule(job: ServiceSpec, schedule: string, timeZone = DEFA
 export function withoutSchedule(spec: ServiceSpec): ServiceSpec {
   if (!isScheduled(spec)) return spec;
   const { Labels = {}, Mode, TaskTemplate } = withoutRuns(spec);
-  const Constraints = TaskTemplate.Placement?.Constraints?.filter((one) => !isRunConstraint(one));
+  const Constraints = TaskTemplate.Placement?.Constraints?.filter((constraint) => !isRunConstraint(constraint));
   const replicas = Mode.Replicated?.Replicas;
   return {
     ...spec,
@@ -153,11 +157,12 @@ export function withRunStopped(spec: ServiceSpec, now: number): ServiceSpec {
   return { ...betweenRuns(spec), Labels: { ...spec.Labels, ...report } };
 }
 
-/** Lets times pass without runs, and without counting as missed. A refresh finds this as drift. */
+/** Suspends a schedule: its times pass without runs, and don't count as missed. A refresh reports that as drift. */
 export function suspended(spec: ServiceSpec): ServiceSpec {
   return { ...spec, Labels: { ...spec.Labels, [SUSPENDED]: 'true', [`${REPORT}due`]: '' } };
 }
 
+/** Ends a suspension. A job with 0 replicas stays suspended. */
 export function resumed(spec: ServiceSpec): ServiceSpec {
   const { [SUSPENDED]: _suspended, ...Labels } = spec.Labels ?? {};
   return spec.Mode.Replicated?.Replicas === 0 ? spec : { ...spec, Labels };
@@ -165,10 +170,11 @@ export function resumed(spec: ServiceSpec): ServiceSpec {
 
 function betweenRuns(spec: ServiceSpec): ServiceSpec {
   const { Placement } = spec.TaskTemplate;
-  const Constraints = Placement?.Constraints?.map((one) => (one === DURING_RUN ? BETWEEN_RUNS : one));
+  const Constraints = Placement?.Constraints?.map((text) => (text === DURING_RUN ? BETWEEN_RUNS : text));
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...Placement, Constraints } } };
 }
 
+/** Each run raises the service's `ForceUpdate`, so the tasks of the last run are those with its current value. */
 export function tasksOfLastRun(service: ApiService, tasks: readonly ApiTask[]): ApiTask[] {
   return tasks.filter(
     (task) =>

@@ -1,3 +1,7 @@
+/**
+ * Parses placement constraints, and evaluates them as swarm's scheduler does: for a node of a running swarm
+ * (`matchesConstraints`), and for a declared node, of which less is known (`mayMatch`).
+ */
 import { isIP } from 'node:net';
 import type { ApiNode } from '../../docker/types';
 import { isInNetwork, parseCidr } from '../../ip-addresses';
@@ -92,7 +96,9 @@ export function mayMatch(node: KnownNode, { key, equal, value }: Constraint): bo
   const [known] = valuesOf(node, key);
   const isLabel = lower.startsWith('node.labels.');
   if (isLabel && node.unknownLabels?.includes(key.slice('node.labels.'.length))) return true;
-  if (known === undefined && (!isLabel || node.hasOtherLabels)) return true;
+  // A label that isn't declared is certainly absent, unless the node keeps labels that were set by hand.
+  const isCertainlyAbsent = isLabel && !node.hasOtherLabels;
+  if (known === undefined && !isCertainlyAbsent) return true;
   return ((known ?? '').toLowerCase() === value.toLowerCase()) === equal;
 }
 
@@ -121,7 +127,8 @@ export function idleNodesMessage(
 }
 
 /**
- * Returns undefined if `value` is neither an address nor a network: swarm then matches no node, whatever the operator.
+ * True if the address equals `value`, or lies in that network. Returns undefined if `value` is neither an address nor a
+ * network. That equals neither true nor false, so no node matches with either operator, as in swarm.
  */
 function inSubnet(address: string, value: string): boolean | undefined {
   const network = isIP(value) === 0 ? parseCidr(value) : { address: value, prefix: isIP(value) === 4 ? 32 : 128 };

@@ -40,15 +40,18 @@ export function hasFailedTask(job: ApiService, tasks: readonly ApiTask[]): boole
   return tasksOfRun(job, tasks).some(isFailed);
 }
 
-/** True if a task of a job is in its first attempt. Stopping it could leave a migration half done. */
+/**
+ * True if a task of a job is at work in its first attempt, so that stopping it could leave a migration half done. False
+ * for a job with retries once any of its tasks has failed.
+ */
 export function isInFirstAttempt(job: ApiService, tasks: readonly ApiTask[]): boolean {
   // A task with a healthcheck is `starting` until that passes.
   const isAtWork = (task: ApiTask): boolean => isWanted(task) && ['starting', 'running'].includes(task.Status.State);
-  const placeOf = ({ NodeID, Slot = 0 }: ApiTask): unknown => (isGlobal(job.Spec.Mode) ? NodeID : Slot);
-  const own = tasksOfRun(job, tasks);
-  const failed = new Set(own.filter(isFailed).map(placeOf));
+  const slotOf = ({ NodeID, Slot = 0 }: ApiTask): unknown => (isGlobal(job.Spec.Mode) ? NodeID : Slot);
+  const runTasks = tasksOfRun(job, tasks);
+  const failed = new Set(runTasks.filter(isFailed).map(slotOf));
   if (isRetried(job.Spec) && failed.size > 0) return false;
-  return own.some((task) => isAtWork(task) && !failed.has(placeOf(task)));
+  return runTasks.some((task) => isAtWork(task) && !failed.has(slotOf(task)));
 }
 
 function tasksOfRun(job: ApiService, tasks: readonly ApiTask[]): ApiTask[] {

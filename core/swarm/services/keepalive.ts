@@ -1,6 +1,7 @@
 /**
- * Keeps idle connections to a service's name alive. They pass IPVS, which forgets them after 900 s, while Linux sends its
- * first keepalive after 7200 s (moby issue 31208). A container doesn't inherit the node's setting.
+ * Keeps idle connections to a service's name alive, by a sysctl in each container that lets TCP keepalives start after
+ * 587 s. Such connections pass swarm's load balancer IPVS, which forgets them after 900 s, while Linux by default sends
+ * its first keepalive after 7200 s (moby issue 31208). A container doesn't inherit the node's setting.
  */
 import { isUserDefined } from '../../compose/swarm-spec';
 import type { ServiceSpec } from '../../docker/types';
@@ -12,11 +13,14 @@ const SECONDS = '587';
 
 /** Before Linux 4.5, a network namespace lacks the setting, and a container that asks for it doesn't start. */
 export function allowsKeepalive(kernelVersion: string): boolean {
-  const [major = 0, minor = 0] = kernelVersion.split('.').map((part) => parseInt(part, 10));
+  const [major = 0, minor = 0] = kernelVersion.split('.').map((number) => parseInt(number, 10));
   return major > 4 || (major === 4 && minor >= 5);
 }
 
-/** Fingerprints leave the setting out, so a running service only gets it with the next change of its tasks. */
+/**
+ * Adds the sysctl to a service on a user-defined network, unless the user has set it. Fingerprints leave it out, so a
+ * running service only gets it with the next change of its tasks.
+ */
 export function withKeepalive(spec: ServiceSpec): ServiceSpec {
   const { ContainerSpec: container, Networks = [] } = spec.TaskTemplate;
   if (!container || !Networks.some(({ Target }) => isUserDefined(Target))) return spec;
@@ -27,7 +31,7 @@ export function withKeepalive(spec: ServiceSpec): ServiceSpec {
 export function withoutKeepalive(spec: ServiceSpec): ServiceSpec {
   const { ContainerSpec: container } = spec.TaskTemplate;
   if (container?.Sysctls?.[SYSCTL] !== SECONDS) return spec;
-  const { [SYSCTL]: _, ...own } = container.Sysctls;
-  const ContainerSpec = { ...container, Sysctls: Object.keys(own).length > 0 ? own : undefined };
+  const { [SYSCTL]: _, ...userSysctls } = container.Sysctls;
+  const ContainerSpec = { ...container, Sysctls: Object.keys(userSysctls).length > 0 ? userSysctls : undefined };
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
 }

@@ -1,4 +1,7 @@
-/** Limits the logs of services on engines that would let them grow without end. */
+/**
+ * Docker's default log driver, json-file, lets logs grow without end unless `max-size` is set. This file finds such
+ * services, and adds a size limit to the spec of a service that has no log settings of its own.
+ */
 import type { LogDriver, ServiceSpec } from '../../docker/types';
 import { JSON_FILE, LOG_LIMIT } from '../../engine/daemon-file';
 
@@ -16,13 +19,16 @@ export function isUnlimited({ driver, hasMaxSize }: LogDefault): boolean {
 }
 
 /**
- * True if the logs of a service grow without end on an engine. The engine adds its options if the drivers are the same
- * (moby, mergeAndVerifyLogConfig).
+ * True if the logs of a service grow without end on an engine. A service inherits the engine's `max-size` only if both
+ * have the same driver (moby, mergeAndVerifyLogConfig).
  */
-export function hasUnlimitedLog({ TaskTemplate: { LogDriver: own } }: ServiceSpec, engineDefault: LogDefault): boolean {
-  const driver = own?.Name ?? engineDefault.driver;
+export function hasUnlimitedLog(
+  { TaskTemplate: { LogDriver: declared } }: ServiceSpec,
+  engineDefault: LogDefault,
+): boolean {
+  const driver = declared?.Name ?? engineDefault.driver;
   const inheritsSize = driver === engineDefault.driver && engineDefault.hasMaxSize;
-  return isUnlimited({ driver, hasMaxSize: inheritsSize || own?.Options?.['max-size'] !== undefined });
+  return isUnlimited({ driver, hasMaxSize: inheritsSize || declared?.Options?.['max-size'] !== undefined });
 }
 
 /** True if a service has `logging` in its compose file, or has been given log settings by hand. */
@@ -31,7 +37,10 @@ export function hasOwnLogging(spec: ServiceSpec): boolean {
   return Name !== undefined || Object.keys(Options ?? {}).length > 0;
 }
 
-/** Fingerprints leave the limit out, so a running service only gets or loses it when its tasks are replaced anyway. */
+/**
+ * Adds the limit, unless the service has log settings of its own. Fingerprints leave the limit out, so a running
+ * service only gets or loses it when its tasks are replaced anyway.
+ */
 export function withLogLimit(spec: ServiceSpec): ServiceSpec {
   return hasOwnLogging(spec) ? spec : withLogDriver(spec, { Name: JSON_FILE, Options: OPTIONS });
 }

@@ -1,12 +1,18 @@
 /**
- * Docker can't change a service's ports in the routing mesh while an old task runs. It adds the service's address again for
- * the new ports, fails, and removes all ports with the last old task: they then answer on no node (moby issue 41364).
+ * Finds updates for which a service has to be stopped first, because its published ports change, as from 8080 to 8081.
+ *
+ * Docker can't change a service's ports in the routing mesh while an old task runs. It adds the service's address again
+ * for the new ports, fails, and removes all ports with the last old task: they then answer on no node (moby issue
+ * 41364).
  */
 import type { PortModel } from '../../compose/model';
 import type { ServiceSpec } from '../../docker/types';
 import { runningPorts } from '../../hosts/published-ports';
 
-/** True if all old tasks have to stop before the first new one starts, as the ports in the routing mesh change. */
+/**
+ * True if the ports in the routing mesh change, and a rolling update would run an old and a new task at the same time.
+ * Only a single replica that is updated with stop-first is safe.
+ */
 export function breaksMeshPorts(from: ServiceSpec, to: ServiceSpec): boolean {
   if (!replacesMeshPorts(runningPorts([{ Spec: from }]), runningPorts([{ Spec: to }]))) return false;
   const hasOneTask = [from, to].every(({ Mode }) => Mode.Replicated && (Mode.Replicated.Replicas ?? 1) <= 1);

@@ -1,4 +1,7 @@
-/** Plans the replacement of networks in a running swarm. */
+/**
+ * Plans the replacement of networks in a running swarm after `cluster.encryptNetworks` has changed. Docker can't change
+ * a network, so the provider pauses the services on it, removes it, creates it again, and resumes the services.
+ */
 import type { NetworkRequest } from '../../docker/requests';
 import type { ApiNetwork, ApiService, ApiTask, SwarmSpec } from '../../docker/types';
 import { type Cause } from '../cause';
@@ -30,11 +33,11 @@ export function recordOf({ Labels }: SwarmSpec): ChangeRecord | undefined {
 }
 
 export function withRecord(spec: SwarmSpec, record: ChangeRecord | undefined): SwarmSpec {
-  const { [RECORD_LABEL]: _former, ...others } = spec.Labels ?? {};
-  return { ...spec, Labels: record ? { ...others, [RECORD_LABEL]: JSON.stringify(record) } : others };
+  const { [RECORD_LABEL]: _former, ...otherLabels } = spec.Labels ?? {};
+  return { ...spec, Labels: record ? { ...otherLabels, [RECORD_LABEL]: JSON.stringify(record) } : otherLabels };
 }
 
-/** Returns the ingress network and the networks of these stacks, as far as they differ from the setting. */
+/** Returns the ingress network and the networks of these stacks, if their encryption differs from `isEncrypted`. */
 export function networksToReplace(
   networks: readonly ApiNetwork[],
   isEncrypted: boolean,
@@ -54,6 +57,8 @@ export function servicesOn(networks: readonly ApiNetwork[], services: readonly A
 }
 
 /**
+ * Lists what keeps these networks from being replaced now: services and containers on them that don't belong to the
+ * environment, nodes that aren't Ready, and running jobs.
  * @param stacks names of the environment's stacks; no other services are paused
  * @param attachments the tasks by which swarm connects containers of `docker run` to networks
  */
@@ -64,7 +69,7 @@ export function obstaclesTo(
   attachments: readonly ApiTask[],
 ): Cause[] {
   const foreign = services.filter(({ Spec }) => !isOfStacks(Spec, stacks));
-  const held = networks.flatMap((network): Cause[] => [
+  const foreignUsers = networks.flatMap((network): Cause[] => [
     ...servicesOn([network], foreign).map(({ Spec: { Name } }) => ({
       cause: `the service ${Name} uses the network ${network.Name}, and is in no stack of this environment`,
       fix: network.Ingress
@@ -78,7 +83,7 @@ export function obstaclesTo(
         fix: `stop it until the change is done; on ${nameOf(node)}: docker ps --filter network=${network.Name}`,
       })),
   ]);
-  // The engine of a node that comes back with tasks on the old ingress network fails to create the new one.
+  // All nodes have to be Ready: a node that comes back with tasks on the old ingress network can't create the new one.
   const down = nodes
     .filter((node) => !isReady(node))
     .map((node) => ({
@@ -88,7 +93,7 @@ export function obstaclesTo(
   const running = servicesOn(networks, services)
     .filter((job) => (isJob(job.Spec.Mode) ? isInFirstAttempt(job, tasks) : jobStateOf(job.Spec).isRunning))
     .map(({ Spec: { Name } }) => ({ cause: `the job ${Name} is running`, fix: `wait until ${Name} has ended` }));
-  return [...held, ...down, ...running];
+  return [...foreignUsers, ...down, ...running];
 }
 
 function isAttachedTo(task: ApiTask, { Id }: ApiNetwork): boolean {

@@ -37,8 +37,8 @@ export function servicesOnlyOn(snapshot: SwarmSnapshot, nodeId: string): string[
  */
 export function judgeDrained(snapshot: SwarmSnapshot, nodeId: string, replicated: ReadonlySet<string>): ReplicaVerdict {
   const isReporting = snapshot.nodes.some((node) => node.ID === nodeId && isReady(node));
-  const left = snapshot.tasks.filter((task) => isReporting && task.NodeID === nodeId && !isEnded(task));
-  if (left.length > 0) return { done: false, missing: `${left.length} of its tasks still running` };
+  const remaining = snapshot.tasks.filter((task) => isReporting && task.NodeID === nodeId && !isEnded(task));
+  if (remaining.length > 0) return { done: false, missing: `${remaining.length} of its tasks still running` };
   return verdict(
     judge(snapshot, replicated).filter((service) => !isFull(service) && !isUnplaceable(snapshot, service)),
   );
@@ -70,7 +70,7 @@ function isUnplaceable({ tasks }: SwarmSnapshot, { id, running, desired }: Servi
   return unassigned.length >= desired - running;
 }
 
-function verdict(short: readonly ServiceConvergence[]): ReplicaVerdict {
-  if (short.length === 0) return { done: true };
-  return { done: false, missing: short.map(({ line, errors }) => [line, ...errors].join('; ')).join(', ') };
+function verdict(incomplete: readonly ServiceConvergence[]): ReplicaVerdict {
+  if (incomplete.length === 0) return { done: true };
+  return { done: false, missing: incomplete.map(({ line, errors }) => [line, ...errors].join('; ')).join(', ') };
 }

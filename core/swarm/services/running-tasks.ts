@@ -1,4 +1,4 @@
-/** Chooses the tasks that a user can enter. */
+/** Lists the tasks of a service whose containers a command can use, as to run a shell in one. */
 import type { ApiNode, ApiTask } from '../../docker/types';
 import { compareNames, isReady, nameOf } from '../nodes';
 
@@ -14,14 +14,14 @@ export interface RunningTask {
  * that aren't healthy yet or are about to stop; each by replica and node.
  */
 export function runningTasks(tasks: readonly ApiTask[], nodes: readonly ApiNode[]): RunningTask[] {
-  const found = tasks.flatMap(({ NodeID, Slot: replica, DesiredState, Status }) => {
+  const ranked = tasks.flatMap(({ NodeID, Slot: replica, DesiredState, Status }) => {
     const node = nodes.find(({ ID }) => ID === NodeID);
     const container = Status.ContainerStatus?.ContainerID;
     if (!node || !isReady(node) || !container || !['starting', 'running'].includes(Status.State)) return [];
     const rank = Status.State === 'running' && DesiredState === 'running' ? 0 : 1;
     return [{ rank, task: { container, node, replica } }];
   });
-  return found
+  return ranked
     .sort(
       (one, other) =>
         one.rank - other.rank ||

@@ -1,6 +1,6 @@
 /**
- * Stops a service for its update: its old tasks stop, and no new task starts. ../releases/slow-stop.ts decides when that is
- * needed. A label records what the stop has changed, so that any later run can undo it.
+ * Stops a service for its update: its old tasks stop, and no new task starts. ../releases/slow-stop.ts decides when
+ * that is needed. A label records what the stop has changed, so that any later run can undo it.
  */
 import type { ServiceSpec } from '../../docker/types';
 
@@ -29,7 +29,10 @@ export function isStoppedForDrain(spec: ServiceSpec, nodeId: string): boolean {
   return updateStopOf(spec)?.drainedNode === nodeId;
 }
 
-/** Such a service must not be updated until its tasks have ended; see {@link stoppedForUpdate}. */
+/**
+ * True if the stop has scaled the service to 0, instead of adding the constraint. Such a service must not be updated
+ * until its tasks have ended; see {@link stoppedForUpdate}.
+ */
 export function isScaledToZeroForUpdate(spec: ServiceSpec): boolean {
   return updateStopOf(spec)?.replicas !== undefined;
 }
@@ -40,10 +43,11 @@ export function startsNoTasks(spec: ServiceSpec): boolean {
 }
 
 /**
- * Returns the spec with which swarm stops all tasks and starts none. A service without replicas stays as it is: an update
- * would make swarm forget the tasks that are still stopping (swarmkit replicated/services.go, deadSlots).
+ * Returns the spec with which swarm stops all tasks and starts none. A service without replicas stays as it is: an
+ * update would make swarm forget the tasks that are still stopping (swarmkit replicated/services.go, deadSlots).
  *
- * The constraint is preferred, as scaling deletes the old tasks with their logs. But swarm applies a constraint to
+ * A global service, or a single replica with stop-first, gets a constraint that no node meets. That is preferred, as
+ * scaling deletes the old tasks with their logs. Any other service is scaled to 0: swarm applies a constraint to
  * replicas as a rolling update, which would get stuck at the first of several replicas, or in the order start-first.
  */
 export function stoppedForUpdate(spec: ServiceSpec, drainedNode?: string): ServiceSpec {
@@ -66,8 +70,8 @@ export function withoutUpdateStop(spec: ServiceSpec): ServiceSpec {
   if (!stop) return spec;
   const Labels = Object.fromEntries(Object.entries(spec.Labels ?? {}).filter(([key]) => key !== LABEL));
   if (stop.replicas !== undefined) return { ...spec, Labels, Mode: { Replicated: { Replicas: stop.replicas } } };
-  const others = constraintsOf(spec).filter((constraint) => constraint !== UPDATE_STOP_CONSTRAINT);
-  return withConstraints({ ...spec, Labels }, others);
+  const otherConstraints = constraintsOf(spec).filter((constraint) => constraint !== UPDATE_STOP_CONSTRAINT);
+  return withConstraints({ ...spec, Labels }, otherConstraints);
 }
 
 function constraintsOf({ TaskTemplate }: ServiceSpec): string[] {

@@ -1,3 +1,6 @@
+/**
+ * Reads the state of swarm's tasks: whether they run, have ended or failed, why, and for which version of a service.
+ */
 import type { ApiNode, ApiService, ApiTask, TaskSpec } from '../../docker/types';
 import { isReady, nameOf } from '../nodes';
 
@@ -90,8 +93,9 @@ export function lifeOf(task: ApiTask): number {
 const RESTART_MS = 60_000;
 
 /**
- * After a power cut, Docker reports the status 255 for the containers that ran, or doesn't find them. Programs end with
- * that status too, such as PHP after a fatal error.
+ * True if a task has probably ended because its node went down, and not by a crash. After a power cut, Docker reports
+ * the status 255 for the containers that ran, or doesn't find them. Programs end with that status too, such as PHP
+ * after a fatal error, so the task also must have lived for RESTART_MS.
  */
 export function endedWithItsNode(task: ApiTask): boolean {
   return /non-zero exit \(255\)|No such container/.test(task.Status.Err ?? '') && lifeOf(task) >= RESTART_MS;
@@ -103,7 +107,7 @@ export function lastOf(tasks: readonly ApiTask[]): ApiTask | undefined {
 }
 
 /** Restart delays from this length, in nanoseconds, are a schedule, and not a pause after a failure. */
-const SCHEDULE = 60e9;
+const SHORTEST_SCHEDULE_DELAY = 60e9;
 
 /**
  * Returns true if a task waits for its scheduled restart: some services use a long restart delay to run a command at
@@ -113,10 +117,11 @@ const SCHEDULE = 60e9;
 export function isScheduledRestart(task: ApiTask, tasks: readonly ApiTask[]): boolean {
   const { Condition = 'any', Delay = 0 } = task.Spec.RestartPolicy ?? {};
   // The tasks of a global service have a node instead of a slot.
-  const isSamePlace = (other: ApiTask): boolean => task.Slot !== undefined || other.NodeID === task.NodeID;
-  const isBefore = (other: ApiTask): boolean => isEnded(other) && other.Slot === task.Slot && isSamePlace(other);
-  const isPlanned = task.DesiredState === 'ready' && Condition === 'any' && Delay >= SCHEDULE;
-  return isPlanned && lastOf(tasks.filter(isBefore))?.Status.State === 'complete';
+  const isSameNodeIfGlobal = (other: ApiTask): boolean => task.Slot !== undefined || other.NodeID === task.NodeID;
+  const isPredecessor = (other: ApiTask): boolean =>
+    isEnded(other) && other.Slot === task.Slot && isSameNodeIfGlobal(other);
+  const isPlanned = task.DesiredState === 'ready' && Condition === 'any' && Delay >= SHORTEST_SCHEDULE_DELAY;
+  return isPlanned && lastOf(tasks.filter(isPredecessor))?.Status.State === 'complete';
 }
 
 export type NodesById = ReadonlyMap<string, ApiNode>;

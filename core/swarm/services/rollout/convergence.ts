@@ -1,3 +1,10 @@
+/**
+ * Judges from one snapshot of the tasks how far each service is from its desired state. A service has "converged" when
+ * all its replicas run the current spec, no old task is left, and swarm's update has ended. It has "failed" when it
+ * won't get there by itself. progress.ts follows these results over time.
+ *
+ * A "slot" is a position that one task after another fills: a replica number, or a node for a global service.
+ */
 import type { ApiNode, ApiService, ApiTask } from '../../../docker/types';
 import type { Cause } from '../../cause';
 import { isReady, takesTasks } from '../../nodes';
@@ -56,13 +63,13 @@ export interface ServiceConvergence {
   line: string;
   /** Errors of tasks and of swarm, without duplicates. */
   errors: string[];
-  /** The tasks of its current version. */
+  /** The tasks of its current version, by slot. */
   places: TasksBySlot;
   /** The task whose container, node or log may show why the service fails. */
   suspect?: ApiTask;
   /** What the container of `suspect` has shown, if it was read already. */
   knownCause?: Cause;
-  /** A task that has no addresses. Every task is like that for a moment. */
+  /** A task that has no IP addresses yet. That is normal for a moment; if it lasts, a network may be full. */
   unaddressed?: ApiTask;
   failedPull?: FailedPull;
   /** What to do if it doesn't converge, where its tasks show that. */
@@ -82,11 +89,14 @@ export interface ServiceConvergence {
    * paused.
    */
   ended: boolean;
-  /** True if all failures have the same cause: the task started on a node before its network or its files were ready there. */
+  /**
+   * True if all failures have the same cause: the task started on a node before its network or its files were ready
+   * there.
+   */
   early: boolean;
   /** True if its tasks run, but don't listen or answer. */
   isServerFault?: true;
-  /** True if it has only failed because the run waits no longer. */
+  /** True if it has only failed because the deployment's time limit has passed. */
   isOverdue?: true;
 }
 
@@ -134,26 +144,30 @@ export function judgeService(
   deployed: Deployed = {},
 ): ServiceConvergence {
   if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
-  const own = tasks.filter((task) => task.ServiceID === service.ID);
-  return (isStoppedForUpdate(service.Spec) ? judgeStopped : judge)(service, own, nodes, deployed);
+  const serviceTasks = tasks.filter((task) => task.ServiceID === service.ID);
+  if (isStoppedForUpdate(service.Spec)) return judgeStopped(service, serviceTasks, nodes, deployed);
+  return judge(service, serviceTasks, nodes, deployed);
 }
 
-/** Nothing waits for the runs of a scheduled job, whose report tells how they went. */
+/** A scheduled job is judged as a service with 0 replicas, as no deployment waits for its runs. */
 function withoutReplicas(service: ApiService): ApiService {
   return { ...service, Spec: { ...service.Spec, Mode: { Replicated: { Replicas: 0 } } }, UpdateStatus: undefined };
 }
 
-/** A service that is stopped for its update lacks its tasks, and doesn't converge until a run starts it again. */
+/**
+ * Judges a service that a release or a drain has stopped for a while (stop-for-update.ts). It is compared with its spec
+ * from before the stop, and never counts as converged.
+ */
 function judgeStopped(
   service: ApiService,
   tasks: readonly ApiTask[],
   nodes: readonly ApiNode[],
   deployed: Deployed,
 ): ServiceConvergence {
-  // The scheduler's complaint about the stop's constraint would hide the reason.
+  // Leaves out tasks without a node: their error about the stop's constraint would hide the real reason.
   const assigned = tasks.filter(({ NodeID }) => NodeID !== undefined);
   const judged = judge({ ...service, Spec: withoutUpdateStop(service.Spec) }, assigned, nodes, deployed);
-  // Swarm's rollback of a failed update returns to the stopped spec.
+  // After a failed update, swarm rolls back to the stopped spec. The failure is then the reason to show.
   if (judged.failed) return { ...judged, converged: false };
   const reason = 'stopped until its old tasks have ended; if the command that stopped it was interrupted, run it again';
   return { ...judged, converged: false, errors: [reason, ...judged.errors] };
@@ -166,36 +180,46 @@ function judge(
   { before = new Set(), touched = new Map() }: Deployed,
 ): ServiceConvergence {
   const byId = new Map(nodes.map((node) => [node.ID, node]));
-  // On a paused node, swarm doesn't touch the task of a global service, whatever happens to the service.
-  const counts = service.Spec.Mode.Global ? takesTasks : isReady;
-  const onReady = ({ NodeID }: ApiTask): boolean => {
+  // Only tasks on Ready nodes count, and tasks without a node. For a global service, the node also has to be active:
+  // on a paused node, swarm leaves such a task as it is, whatever happens to the service.
+  const nodeCounts = service.Spec.Mode.Global ? takesTasks : isReady;
+  const isOnUsableNode = ({ NodeID }: ApiTask): boolean => {
     const node = byId.get(NodeID ?? '');
-    return NodeID === undefined || (node !== undefined && counts(node));
+    return NodeID === undefined || (node !== undefined && nodeCounts(node));
   };
+
+  // How far the service has come.
   const current = tasks.filter((task) => isCurrent(task, service));
-  const wanted = current.filter(isWanted).filter(onReady);
-  const lasts = (task: ApiTask): boolean => isRunning(task) || isScheduledRestart(task, current);
-  const done = isJob(service.Spec.Mode) ? current.filter(isComplete) : wanted.filter(lasts);
+  const wanted = current.filter(isWanted).filter(isOnUsableNode);
+  const isUp = (task: ApiTask): boolean => isRunning(task) || isScheduledRestart(task, current);
+  const done = isJob(service.Spec.Mode) ? current.filter(isComplete) : wanted.filter(isUp);
   const waiting = wanted.filter((task) => !done.includes(task));
-  const old = tasks.filter((task) => !current.includes(task) && isWanted(task) && onReady(task)).length;
+  const oldCount = tasks.filter((task) => !current.includes(task) && isWanted(task) && isOnUsableNode(task)).length;
   const desired =
-    service.Spec.Mode.GlobalJob && current.length > 0 ? begunBy(current, onReady) : desiredOf(service, nodes);
-  // If a task crashes during its start-first update, both the update and the restart policy give its replica a new task.
+    service.Spec.Mode.GlobalJob && current.length > 0
+      ? desiredOfGlobalJob(current, isOnUsableNode)
+      : desiredOf(service, nodes);
+  // Counts slots, not tasks: after a crash in a start-first update, the update and the restart policy both add a task.
   const running = service.Spec.Mode.Replicated ? placesOf(service, done, byId).size : done.length;
   const update = updateOf(service, touched.get(service.ID));
+  const hasOnlyDesiredTasks = running === desired && oldCount === 0;
+  const hasUpdateSucceeded = !update.inProgress && update.errors.length === 0;
+
+  // Whether it has failed. Only the tasks that have started since the deployment began count for that.
   const started = tasks.filter(({ ID }) => !before.has(ID));
   const lostNode = touched.has(service.ID) ? lostNodeOf(update, started, byId) : undefined;
-  const recent = started.filter(onReady);
-  const troubled = recent.filter((task) => current.includes(task));
+  const recent = started.filter(isOnUsableNode);
+  const recentOfCurrentSpec = recent.filter((task) => current.includes(task));
   // After a rollback, the failed tasks aren't current any more, but their errors are the cause.
-  const tried = update.isRolledBack ? recent : troubled;
+  const tried = update.isRolledBack ? recent : recentOfCurrentSpec;
   const failures = tried.filter(isFailed);
-  const places = placesOf(service, troubled, byId);
+  const slots = placesOf(service, recentOfCurrentSpec, byId);
   // A replica on a node that is down still counts, because swarm replaces it.
-  const lives = tasks.filter((task) => isWanted(task) && (onReady(task) || !isGlobal(service.Spec.Mode)));
-  const ended = endedForGood(service, places, desired - placesOf(service, [...lives, ...done], byId).size);
+  const alive = tasks.filter((task) => isWanted(task) && (isOnUsableNode(task) || !isGlobal(service.Spec.Mode)));
+  const emptySlots = desired - placesOf(service, [...alive, ...done], byId).size;
+  const ended = endedForGood(service, slots, emptySlots);
   const problems = [
-    ...crashLoops(service, places),
+    ...crashLoops(service, slots),
     ...ended,
     ...update.errors,
     ...(waiting.length > 0 ? unsatisfiable(service, nodes) : []),
@@ -209,16 +233,15 @@ function judge(
     tasks: done.filter(isRunning).map(({ ID }) => ID),
     nodes: [...new Set(done.flatMap((task) => nodeNameOf(task, byId) ?? []))].sort(),
     ...updateTimingOf(service),
-    line: lineOf(service, { desired, running, waiting, old, byId, updating: update.inProgress }),
+    line: lineOf(service, { desired, running, waiting, old: oldCount, byId, updating: update.inProgress }),
     errors: [...new Set([problems, lostNode?.cause ?? [], taskErrors([...failures, ...waiting], byId)].flat())],
-    places,
+    places: slots,
     suspect: suspectAmong(service, tried, waiting),
     unaddressed: [...waiting, ...failures].find(lacksAddresses),
     failedPull: failedPullOf(failures),
     fix: meantToRunOnce(service, tried) ?? (failures.length === 0 ? lostNode?.fix : undefined),
-    ...(update.inProgress && old > 0 && waiting.length === 0 && { isUpdateIdle: true }),
-    converged:
-      running === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
+    ...(update.inProgress && oldCount > 0 && waiting.length === 0 && { isUpdateIdle: true }),
+    converged: hasOnlyDesiredTasks && hasUpdateSucceeded && portsApplied(service),
     failed: problems.length > 0,
     ended: ended.length > 0 || service.UpdateStatus?.State === 'paused',
     early: startedTooEarly(failures),
@@ -233,11 +256,11 @@ function isRunning({ Status }: ApiTask): boolean {
  * Returns on how many nodes a global job should complete. Swarm chooses the nodes when the job starts, so nodes that
  * were added later don't count, nor do nodes that were drained in the meantime.
  */
-function begunBy(run: readonly ApiTask[], onReady: (task: ApiTask) => boolean): number {
+function desiredOfGlobalJob(run: readonly ApiTask[], isOnUsableNode: (task: ApiTask) => boolean): number {
   const last = [...Map.groupBy(run, ({ NodeID = '' }) => NodeID).values()].flatMap((tasks) => lastOf(tasks) ?? []);
   const counts = (task: ApiTask): boolean => {
     if (isComplete(task)) return true;
-    return onReady(task) && (isWanted(task) || isFailed(task));
+    return isOnUsableNode(task) && (isWanted(task) || isFailed(task));
   };
   return last.filter(counts).length;
 }
@@ -279,13 +302,13 @@ function lineOf(service: ApiService, { desired, running, waiting, old, byId, upd
     const reason = node === undefined && task.Status.Err ? ` (${task.Status.Err})` : '';
     return `${task.Status.State}${node === undefined ? reason : ` on ${node}`}`;
   });
-  const parts = [
+  const phrases = [
     `${service.Spec.Name} ${running}/${desired} ${isJob(service.Spec.Mode) ? 'complete' : 'running'}`,
     ...[...groups].map(([state, inState]) => `${inState.length} ${state}`),
     ...(old > 0 ? [`${old} of the old version`] : []),
     ...(updating ? ['updating'] : []),
   ];
-  return parts.join(', ');
+  return phrases.join(', ');
 }
 
 function countStates(tasks: readonly ApiTask[]): Record<string, number> {

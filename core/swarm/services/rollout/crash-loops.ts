@@ -1,14 +1,20 @@
-/** Finds the services that keep crashing, from one look at their tasks. */
+/** Finds the services that keep crashing, from a single snapshot of their tasks. */
 import type { SwarmSnapshot } from '../../snapshot';
 import { isAnyJob } from '../mode';
 import { judgeConvergence, type ServiceConvergence } from './convergence';
 import { isCrash } from './crashes';
 import { recentCrashLoops } from './failure-signs';
 
-/** @param now milliseconds since 1970 */
+/**
+ * A service that lacks tasks is crashing if it has failed, and a crash is among its tasks. A service with all its tasks
+ * may be between two crashes, so it is crashing if one of its replicas has just failed three times. Jobs are left out.
+ * @param now milliseconds since 1970
+ */
 export function crashingServices({ services, tasks, nodes }: SwarmSnapshot, now: number): ServiceConvergence[] {
-  const lasting = services.filter(({ Spec }) => !isAnyJob(Spec));
-  return judgeConvergence(lasting, tasks, nodes).services.filter(({ places, running, desired, failed }) =>
-    running < desired ? failed && [...places.values()].flat().some(isCrash) : recentCrashLoops(places, now).length > 0,
-  );
+  const longRunning = services.filter(({ Spec }) => !isAnyJob(Spec));
+  const judged = judgeConvergence(longRunning, tasks, nodes).services;
+  return judged.filter(({ places: tasksByReplica, running, desired, failed }) => {
+    if (running < desired) return failed && [...tasksByReplica.values()].flat().some(isCrash);
+    return recentCrashLoops(tasksByReplica, now).length > 0;
+  });
 }

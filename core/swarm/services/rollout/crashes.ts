@@ -1,4 +1,8 @@
-/** Decides what the crashes of a new version mean: a bad start, or a failed release. */
+/**
+ * Decides during a release what the crashes of a new version mean: a bad start, or a failed release. After a crash,
+ * swarm starts a "successor" in the same slot (the replica, or the node for a global service). The successor has to
+ * keep running for a while, its "trial". If it does, it has "outlasted" the crash, and the release goes on.
+ */
 import type { ApiTask } from '../../../docker/types';
 import { CRASH_LOOP, type TasksBySlot } from './failure-signs';
 import { changedAt, endedWithItsNode, hasContainer, isComplete, isWanted, lastOf, lifeOf, reasonOf } from '../tasks';
@@ -7,10 +11,15 @@ import { changedAt, endedWithItsNode, hasContainer, isComplete, isWanted, lastOf
 const SHORTEST_TRIAL_MS = 10_000;
 const LONGEST_TRIAL_MS = 120_000;
 
-/** A task without a health check runs before its server listens: PostgreSQL takes 10 to 30 s to create its data. */
+/**
+ * For this long, another service's running task counts as still starting. Without a health check, a task runs before
+ * its server listens: PostgreSQL takes 10 to 30 s to create its data.
+ */
 const WARM_UP_MS = 30_000;
 
-/** `crash` is the last crashed task of a place, such as `replica 2`, and `count` the number of crashes there. */
+/**
+ * `place` names a slot, such as `replica 2`. `crash` is its last crashed task, and `count` the number of its crashes.
+ */
 export type CrashVerdict =
   | { kind: 'none' }
   /** The successor has to run for `seconds` more. The countdown begins when it is running. */
@@ -41,53 +50,62 @@ export function isCrash(task: ApiTask): boolean {
  * Judges each replica of a service, and returns the worst verdict. After a crash, the next task has to run twice as
  * long as the crashed task did: a crash after 20 s is forgiven once the next task has run for 40 s. A second crash
  * fails the release. If another service, such as the database, was still starting, only the third crash does.
- * @param places the tasks of the current version that count
+ * @param slots the tasks of the current version that count
  * @param now milliseconds since 1970
  */
-export function judgeCrashes(places: TasksBySlot, now: number, circumstances: Circumstances = {}): CrashVerdict {
-  const verdicts = [...places].map(([place, tasks]) => judgePlace(place, tasks, now, circumstances));
-  return verdicts.reduce((worst, one) => (weightOf(one) > weightOf(worst) ? one : worst), { kind: 'none' });
+export function judgeCrashes(slots: TasksBySlot, now: number, circumstances: Circumstances = {}): CrashVerdict {
+  const verdicts = [...slots].map(([slot, tasks]) => judgeSlot(slot, tasks, now, circumstances));
+  return verdicts.reduce((worst, next) => (weightOf(next) > weightOf(worst) ? next : worst), { kind: 'none' });
 }
 
-/** Returns the line that explains the wait for a successor. The seconds go in steps of 10, as logs keep each new line. */
+/**
+ * Returns the line that explains the wait for a successor. The seconds go in steps of 10, as logs keep each new line.
+ */
 export function describeTrial(service: string, { crash, seconds }: { crash: ApiTask; seconds: number }): string {
-  const left = Math.ceil(seconds / 10) * 10;
-  return `${service} has crashed (${reasonOf(crash) ?? 'no reason known'}): watching its new task for up to ${left} s more`;
+  const rounded = Math.ceil(seconds / 10) * 10;
+  return `${service} has crashed (${reasonOf(crash) ?? 'no reason known'}): watching its new task for up to ${rounded} s more`;
 }
 
 function weightOf(verdict: CrashVerdict): number {
   return verdict.kind === 'waiting' ? verdict.seconds : { none: -1, outlasted: 0, repeated: Infinity }[verdict.kind];
 }
 
-function judgePlace(
-  place: string,
-  own: readonly ApiTask[],
+function judgeSlot(
+  slot: string,
+  slotTasks: readonly ApiTask[],
   now: number,
   { tasks = [], runningSince, excused }: Circumstances,
 ): CrashVerdict {
-  const crashes = own.filter(isCrash);
+  const crashes = slotTasks.filter(isCrash);
   const crash = lastOf(crashes);
   if (!crash) return { kind: 'none' };
-  const found = { crash, place, count: crashes.length };
+  const details = { crash, place: slot, count: crashes.length };
   const limit = tasks.some((task) => wasStartingAt(crash, task)) ? CRASH_LOOP : 2;
-  if (crashes.length >= limit) return { kind: 'repeated', ...found };
-  // A worker that exits after each batch may never run for long.
-  if (own.some((task) => isComplete(task) && task.CreatedAt > crash.CreatedAt)) return { kind: 'outlasted', ...found };
+  if (crashes.length >= limit) return { kind: 'repeated', ...details };
+  // A later task that has exited with 0 ends the trial too: a worker that exits after each batch never runs for long.
+  if (slotTasks.some((task) => isComplete(task) && task.CreatedAt > crash.CreatedAt))
+    return { kind: 'outlasted', ...details };
   // No successor will come: the service was scaled down, or it has failed because of its restart policy.
-  if (crash.DesiredState !== 'running' && !own.some(isWanted)) return { kind: 'none' };
-  const lives = crashes.filter(({ ID }) => !excused?.has(ID)).map(lifeOf);
-  const trial = Math.min(Math.max(2 * Math.max(...lives), SHORTEST_TRIAL_MS), LONGEST_TRIAL_MS);
-  const successor = own.find((task) => isWanted(task) && task.Status.State === 'running');
+  if (crash.DesiredState !== 'running' && !slotTasks.some(isWanted)) return { kind: 'none' };
+  const lifetimes = crashes.filter(({ ID }) => !excused?.has(ID)).map(lifeOf);
+  const trial = Math.min(Math.max(2 * Math.max(...lifetimes), SHORTEST_TRIAL_MS), LONGEST_TRIAL_MS);
+  const successor = slotTasks.find((task) => isWanted(task) && task.Status.State === 'running');
   const since = successor ? (runningSince?.get(successor.ID) ?? changedAt(successor)) : now;
-  const left = trial - Math.max(now - since, 0);
-  return left > 0 ? { kind: 'waiting', ...found, seconds: Math.ceil(left / 1000) } : { kind: 'outlasted', ...found };
+  const remainingMs = trial - Math.max(now - since, 0);
+  return remainingMs > 0
+    ? { kind: 'waiting', ...details, seconds: Math.ceil(remainingMs / 1000) }
+    : { kind: 'outlasted', ...details };
 }
 
-/** True if a task of another service, or a job such as a migration, may not have been ready. Goes by the leader's clock. */
+/**
+ * True if `other`, a task of another service, may not have been ready at the time of the crash: it is still starting,
+ * or it became ready less than WARM_UP_MS before the crash, or after it. A service's task is ready when it runs, and a
+ * job's, such as a migration, when it is complete. Goes by the leader's clock.
+ */
 function wasStartingAt(crash: ApiTask, other: ApiTask): boolean {
   if (other.ServiceID === crash.ServiceID) return false;
+  const isReady = other.Status.State === (other.JobIteration ? 'complete' : 'running');
   // A task that waits for its restart delay or for a node isn't starting: a scheduled job may wait like that for a day.
-  if (other.Status.State !== (other.JobIteration ? 'complete' : 'running'))
-    return isWanted(other) && other.DesiredState !== 'ready' && !other.Status.Err;
+  if (!isReady) return isWanted(other) && other.DesiredState !== 'ready' && !other.Status.Err;
   return Date.parse(crash.UpdatedAt) - Date.parse(other.UpdatedAt) < WARM_UP_MS;
 }

@@ -18,8 +18,9 @@ export class TaskHistory {
 }
 
 /**
- * With a limit of 1, swarm deletes a task within 250 ms after its end (swarmkit, task_reaper.go), so its error may be
- * unknown.
+ * Returns the final state of a task that swarm has deleted. If it was last seen while it should run, it counts as
+ * failed: with a limit of 1, swarm deletes a task within 250 ms after its end (swarmkit, task_reaper.go), so its error
+ * may never be seen.
  */
 function endOf(task: ApiTask): ApiTask {
   if (isEnded(task)) return task;

@@ -36,8 +36,9 @@ export function updateOf({ UpdateStatus, Version }: ApiService, from?: number): 
 }
 
 /**
- * Names the node that has held up an update. Swarm waits for a new task on a node that is down, even after it has replaced
- * that task. Once the node is back and has stopped the task, the update counts as failed (swarmkit updater.go, updateTask).
+ * Returns the cause if an update hangs, or has failed, because the node of a new task went down or was drained.
+ * Swarm waits for a new task on a node that is down, even after it has replaced that task. Once the node is back and
+ * has stopped the task, the update counts as failed, with the task's id in its error (swarmkit updater.go, updateTask).
  * @param started the tasks that the update has created
  */
 export function lostNodeOf(
@@ -49,7 +50,9 @@ export function lostNodeOf(
     const { State } = task.Status;
     if (State === 'shutdown') return errors.some((error) => error.includes(task.ID));
     const node = nodes.get(task.NodeID ?? '');
-    return inProgress && node !== undefined && !isReady(node) && State !== 'running' && !isEnded(task);
+    const isNodeDown = node !== undefined && !isReady(node);
+    const isStillStarting = State !== 'running' && !isEnded(task);
+    return inProgress && isNodeDown && isStillStarting;
   });
   const name = lost && nodeNameOf(lost, nodes);
   if (name === undefined) return undefined;
