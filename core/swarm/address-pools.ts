@@ -1,4 +1,7 @@
-/** The ranges from which a swarm takes the subnets of its overlay networks. Tasks can't reach machines in those subnets. */
+/**
+ * A swarm takes the subnets of its overlay networks from address pools, by default from 10.0.0.0/8. Tasks can't reach a
+ * machine whose address lies in such a subnet. This file chooses a pool that avoids the nodes, and finds such overlaps.
+ */
 import { formatNetwork, type Network, overlap, parseNetwork, subnetAt } from '../ip-addresses';
 
 /** Docker's default. */
@@ -11,12 +14,13 @@ const BLOCKS = 2 ** (BLOCK_PREFIX - DOCKER_POOL.prefix);
 /** The search begins at 10.160.0.0/12, as LANs, VPNs and clouds prefer lower addresses. */
 const FIRST_BLOCK = 10;
 
-/** Contains the first 256 overlay networks of the default size. */
+/** A range with this prefix length contains the first 256 overlay networks of the default size. */
 const FIRST_NETWORKS_PREFIX = 16;
 
 /**
- * Returns the pool for a new swarm: Docker's own, or, if a node is in that, a block of it without a node. Settings that
- * count on 10.0.0.0/8, such as a proxy's trusted networks, hold for both.
+ * Returns the pool for a new swarm. If no node has an address in 10.0.0.0/8, Docker's default stays. Otherwise the pool
+ * is the first block of that range without a node: 10.160.0.0/12 for a node at 10.0.1.5. As the block lies within
+ * 10.0.0.0/8, settings that rely on that range, such as a proxy's trusted networks, still work.
  * @param addresses of the nodes; names and IPv6 addresses don't count
  * @returns undefined for Docker's pool, also if no block fits
  */
@@ -43,7 +47,7 @@ export function firstOverlayNetworks(pools: readonly string[] = [formatNetwork(D
 
 /** Returns the range of overlay networks that hides an address from tasks; undefined if there is none. */
 export function rangeHiding(address: string, pools: readonly string[]): string | undefined {
-  const range = firstOverlayNetworks(pools).find((one) => contains(one, address));
+  const range = firstOverlayNetworks(pools).find((network) => contains(network, address));
   return range && formatNetwork(range);
 }
 

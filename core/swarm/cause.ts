@@ -1,6 +1,6 @@
 import type { Report } from '../errors';
 
-/** The part of a report that a rule knows: why something fails, with the evidence, and what the user can do. */
+/** The result of a diagnosis: why something fails, and what the user can do. The caller adds what has failed. */
 export interface Cause extends Pick<Report, 'cause'> {
   fix: string;
 }

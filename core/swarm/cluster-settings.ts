@@ -1,3 +1,4 @@
+/** Validates the settings of a swarm (`cluster` in an environment file), and reads them from a running swarm. */
 import { type SwarmSpec } from '../docker/types';
 import { overlap, parseNetwork, type Network } from '../ip-addresses';
 import { type Problem } from '../problem';
@@ -6,7 +7,7 @@ import { defaultsOf } from '../settings/definition';
 import { type ClusterInputs, type ClusterSpec } from '../settings/values';
 import { LEAST_MTU } from './mtu';
 
-/** The settings of a swarm that have rules. */
+/** The settings of a swarm that are validated here. */
 export type ClusterSettings = ClusterSpec &
   Pick<ClusterInputs, 'rotateUnlockKey' | 'defaultAddressPools' | 'subnetSize' | 'dataPathPort' | 'mtu'>;
 
@@ -35,7 +36,8 @@ const BOUNDS: Record<NumberSetting, [least: number, most: number]> = {
   mtu: [LEAST_MTU, 9216],
 };
 
-const { defaultAddressPools: pools, subnetSize: size } = cluster.echoed;
+/** The definitions of two settings, for their defaults. */
+const { defaultAddressPools: poolsSetting, subnetSize: subnetSizeSetting } = cluster.echoed;
 
 /**
  * Returns every problem of a swarm's settings.
@@ -49,11 +51,11 @@ export function checkClusterSettings(
     const problem = outOfBounds(settings[key], ...BOUNDS[key]);
     return problem === undefined ? [] : [{ path: pathOf(key), message: problem }];
   });
-  const useless = settings.rotateUnlockKey !== undefined && settings.autolock === false;
+  const rotatesWithoutAutolock = settings.rotateUnlockKey !== undefined && settings.autolock === false;
   const message = 'without autolock there is no unlock key: turn autolock on, or remove this';
   return [
     ...numbers,
-    ...(useless ? [{ path: pathOf('rotateUnlockKey'), message }] : []),
+    ...(rotatesWithoutAutolock ? [{ path: pathOf('rotateUnlockKey'), message }] : []),
     ...checkSubnetSize(settings, pathOf('subnetSize')),
     ...checkAddressPools(settings, pathOf('defaultAddressPools')),
   ];
@@ -65,9 +67,13 @@ function outOfBounds(value: number | undefined, least: number, most: number): st
   return `${String(value)} is not a whole number from ${least} to ${most}`;
 }
 
-/** Without pools, networks are cut out of the default one, and the ingress network takes the first. */
-function checkSubnetSize({ defaultAddressPools, subnetSize = size.default }: ClusterSettings, path: string): Problem[] {
-  const [pool = ''] = pools.default;
+/**
+ * Refuses a subnet size with which Docker's default pool has room for only one network, which the ingress network would
+ * take. Doesn't apply if the user sets pools.
+ */
+function checkSubnetSize(settings: ClusterSettings, path: string): Problem[] {
+  const { defaultAddressPools, subnetSize = subnetSizeSetting.default } = settings;
+  const [pool = ''] = poolsSetting.default;
   const isTooLarge = subnetSize > 0 && subnetSize <= (parseNetwork(pool)?.prefix ?? 0);
   if (defaultAddressPools !== undefined || !isTooLarge) return [];
   return [
@@ -76,7 +82,7 @@ function checkSubnetSize({ defaultAddressPools, subnetSize = size.default }: Clu
 }
 
 function checkAddressPools(settings: ClusterSettings, path: string): Problem[] {
-  const { defaultAddressPools = [], subnetSize = size.default } = settings;
+  const { defaultAddressPools = [], subnetSize = subnetSizeSetting.default } = settings;
   const seen: { text: string; pool: Network }[] = [];
   return defaultAddressPools.flatMap((text, index) => {
     const problem = (message: string): Problem[] => [{ path: `${path}[${index}]`, message }];

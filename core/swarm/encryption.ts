@@ -1,6 +1,7 @@
 /**
- * Encryption of a swarm's overlay networks by Docker's IPsec. A label of the swarm records the setting, so that it holds
- * for every stack, whichever program deploys it. Docker can't change a network, so one that differs is replaced.
+ * Encryption of a swarm's overlay networks by Docker's IPsec. "The setting" is `cluster.encryptNetworks`. A label of
+ * the swarm records it, so that it applies to every stack, whichever program deploys it. Docker can't change a network,
+ * so a network that differs from the setting is replaced.
  */
 import { page } from '../command-line';
 import { copyOf } from '../docker/network-options';
@@ -17,11 +18,11 @@ const LABEL = 'pulumi-swarm.encrypt-networks';
 
 type Network = Pick<ApiNetwork | NetworkRequest, 'Driver' | 'Options' | 'Labels'>;
 
-/** What a change of the setting does to a running swarm. */
+/** For messages: what a change of the setting does to a running swarm. */
 export const PAUSE =
   'the services on the ingress network and on the networks of stacks stop until those networks are replaced, and their jobs run again';
 
-/** Ends the fix of whatever keeps a swarm from encrypting its networks. */
+/** The last advice in each error that says why a swarm can't encrypt its networks. */
 export const WITHOUT_ENCRYPTION = 'to do without encryption, write `encryptNetworks: false` under `cluster`';
 
 export function encryptsNetworks({ Labels }: SwarmSpec): boolean {
@@ -30,8 +31,8 @@ export function encryptsNetworks({ Labels }: SwarmSpec): boolean {
 
 /** Returns the spec of a swarm with the setting. Other labels stay. */
 export function withEncryptionSetting(spec: SwarmSpec, isOn: boolean): SwarmSpec {
-  const { [LABEL]: _former, ...others } = spec.Labels ?? {};
-  return { ...spec, Labels: isOn ? { ...others, [LABEL]: 'true' } : others };
+  const { [LABEL]: _former, ...otherLabels } = spec.Labels ?? {};
+  return { ...spec, Labels: isOn ? { ...otherLabels, [LABEL]: 'true' } : otherLabels };
 }
 
 /** True for an overlay network whose traffic crosses the network between the nodes as plain text. */
@@ -45,7 +46,7 @@ export function withEncryption(network: NetworkRequest): NetworkRequest {
   return { ...network, Options: { ...network.Options, [OPTION]: '' }, Labels: { ...network.Labels, [LABEL]: 'true' } };
 }
 
-/** Returns a network as it would be without the setting. */
+/** Removes the encryption that the setting has added. A network that is encrypted by its own option stays so. */
 export function withoutEncryption<Given extends Network>(network: Given): Given {
   const { [LABEL]: label, ...Labels } = network.Labels ?? {};
   const { [OPTION]: _option, ...Options } = network.Options ?? {};
@@ -62,7 +63,7 @@ export function replacementOf(network: ApiNetwork, isOn: boolean): NetworkReques
   return isOn ? withEncryption(copyOf(network)) : withoutEncryption(copyOf(network));
 }
 
-/** True if Docker refuses to remove a network because of this service. */
+/** True if a service uses a network, so that Docker refuses to remove it. Ports in the routing mesh use `ingress`. */
 export function usesNetwork({ Spec }: ApiService, { Id, Name, Ingress }: ApiNetwork): boolean {
   if (Ingress) return (Spec.EndpointSpec?.Ports ?? []).some(({ PublishMode }) => PublishMode !== 'host');
   return (Spec.TaskTemplate.Networks ?? []).some(({ Target }) => Target === Id || Target === Name);

@@ -1,4 +1,8 @@
-/** The refusals that keep the owner of a swarm and its guests from harming each other (guests.ts). */
+/**
+ * The errors that keep the owner of a swarm and its guests from harming each other. A guest is an environment that
+ * deploys to the swarm of another one, the owner (guests.ts). `agreements` has the environment's name, and builds the
+ * command with which the user can agree to a takeover.
+ */
 import type { Agreements } from '../agreements';
 import { commandLine } from '../command-line';
 import { Failure } from '../errors';
@@ -7,6 +11,7 @@ import { guestNames, type GuestRecord, type HolderConflict, type OwnerKey } from
 
 const KINDS = { stacks: 'stack', hostNames: 'host name' };
 
+/** Returns the refusal of a run that declares stacks or host names which belong to another environment. */
 export function heldByOthers(conflicts: readonly HolderConflict[], agreements: Agreements): Failure {
   const lines = conflicts.map(({ kind, name, holder }) => printable(`the ${KINDS[kind]} ${name} belongs to ${holder}`));
   const holder = printable(conflicts[0]?.holder ?? '');
@@ -19,7 +24,7 @@ export function heldByOthers(conflicts: readonly HolderConflict[], agreements: A
   });
 }
 
-/** Returns the refusal of the owner's `destroy`. */
+/** Returns the refusal of the owner's `destroy` while the swarm still has guests. */
 export function guestsRemain(records: readonly GuestRecord[], { environment }: Agreements): Failure {
   return new Failure({
     code: 'held',
@@ -28,13 +33,17 @@ export function guestsRemain(records: readonly GuestRecord[], { environment }: A
   });
 }
 
-/** Returns the refusal of an owner's run that removes a key which guests need; undefined if they have all. */
+/**
+ * Returns the refusal of an owner's run that removes a key of the environment file, such as `https`, which a guest
+ * needs; undefined if no needed key is missing.
+ * @param offered the keys that the owner has after this run
+ */
 export function missingOwnerKey(
   records: readonly GuestRecord[],
   offered: readonly OwnerKey[],
   { environment }: Agreements,
 ): Failure | undefined {
-  const key = records.flatMap(({ needs }) => needs).find((one) => !offered.includes(one));
+  const key = records.flatMap(({ needs }) => needs).find((needed) => !offered.includes(needed));
   if (key === undefined) return undefined;
   const users = records.filter(({ needs }) => needs.includes(key));
   return new Failure({

@@ -1,6 +1,9 @@
 /**
- * A guest is a Pulumi stack that deploys to the swarm of another one, its owner. Each stack and each host name has one
- * holder: the owner, or a guest. Both are named `project/environment`.
+ * Records the guests of a swarm, and finds out to whom a name belongs. A guest is an environment that deploys to the
+ * swarm of another environment, the owner. Both are named `project/environment`.
+ *
+ * Each stack, and each host name of a site, belongs to one environment, which this file calls its "holder". The swarm
+ * shows that in two ways: a guest's services have a label, and each of its applications has a record in a config.
  */
 import type { ApiService, ApiSwarmFile, ServiceSpec } from '../docker/types';
 import { servedNames } from '../https/route-labels';
@@ -15,10 +18,10 @@ export const GUEST_LABEL = 'pulumi-swarm.guest';
 /** Label of a config with a {@link GuestRecord}; its value is the version of the format. */
 export const GUEST_RECORD_LABEL = 'pulumi-swarm.application';
 
-/** The keys of the owner's environment that a guest may depend on. */
+/** The keys of the owner's environment file that a guest may depend on. */
 export type OwnerKey = 'guests' | 'https' | 'backup';
 
-/** What only one holder can have. */
+/** The names that only one environment in a swarm can use. */
 export interface HeldNames {
   stacks: readonly string[];
   hostNames: readonly string[];
@@ -75,21 +78,25 @@ export function guestNames(records: readonly GuestRecord[]): string[] {
   return [...new Set(records.map(({ guest }) => guest))].sort();
 }
 
-/** Returns the record of a declaration, which remembers what the earlier record has left on the nodes. */
+/**
+ * Returns the record to store for a new declaration. It remembers the stacks and image repositories of the earlier
+ * record, as their volumes and images may still be on the nodes.
+ */
 export function nextGuestRecord(declared: Omit<GuestRecord, 'formerStacks'>, earlier?: GuestRecord): GuestRecord {
-  // A guest that has only just become temporary must not delete the volumes of stacks that it had before.
-  const past = declared.isTemporary && !earlier?.isTemporary ? undefined : earlier;
-  const had = new Set([...(past?.stacks ?? []), ...(past?.formerStacks ?? [])]);
+  // A guest that becomes temporary forgets its former stacks, so that their volumes aren't deleted with it.
+  const becomesTemporary = declared.isTemporary && !earlier?.isTemporary;
+  const past = becomesTemporary ? undefined : earlier;
+  const pastStacks = new Set([...(past?.stacks ?? []), ...(past?.formerStacks ?? [])]);
   return {
     ...declared,
-    formerStacks: [...had].filter((stack) => !declared.stacks.includes(stack)).sort(),
+    formerStacks: [...pastStacks].filter((stack) => !declared.stacks.includes(stack)).sort(),
     repositories: [...new Set([...declared.repositories, ...(earlier?.repositories ?? [])])].sort(),
   };
 }
 
 /**
- * Who holds the stacks and host names of a swarm. A name belongs to those whose services have it. If no service has it,
- * it belongs to the guest that has declared it, whose first release may have failed.
+ * Tells to whom the stacks and host names of a swarm belong. A name belongs to the environments whose services use it.
+ * If no service uses it, as after a failed first release, it belongs to the guest whose record declares it.
  */
 export class Holders {
   private readonly running = { stacks: new Map<string, string[]>(), hostNames: new Map<string, string[]>() };
@@ -129,12 +136,16 @@ export class Holders {
     return conflicts;
   }
 
-  /** True if a holder has one of these stacks. Only then can it hand over host names, as its routes stay in the proxies. */
+  /**
+   * True if one of these stacks belongs to `holder`. A run may only take host names from a holder together with a
+   * stack, as the holder's routes stay in the proxies.
+   */
   holdsAny(holder: string, stacks: readonly string[]): boolean {
     return stacks.some((stack) => this.otherHolder('stacks', stack, []) === holder);
   }
 }
 
+/** A name that a run wants, and the other environment to which it belongs. */
 export interface HolderConflict {
   kind: keyof HeldNames;
   name: string;

@@ -1,6 +1,6 @@
 /**
- * The format of the lock that lets one run at a time change a swarm. It is a config: the managers refuse a second config of
- * the same name, and keep it through restarts.
+ * The format of the lock that lets one run at a time change a swarm. It is a config: the managers refuse a second
+ * config of the same name, and keep it through restarts.
  */
 import type { ApiSwarmFile } from '../docker/types';
 import { Failure } from '../errors';
@@ -11,22 +11,26 @@ export const LOCK_NAME = 'pulumi-swarm.lock';
 
 export const RENEWAL_SECONDS = 10;
 
-/** A lock is free after this time without a renewal. An election of a leader, which delays renewals, takes up to 20 s. */
+/**
+ * A lock is free after this time without a renewal. An election of a leader, which delays renewals, takes up to 20 s.
+ */
 export const LEASE_SECONDS = 60;
 
-/** A run waits this long for the runs of other environments. A build of a large image on a small node takes ten minutes. */
+/**
+ * A run waits this long for the runs of other environments. A build of a large image on a small node takes ten minutes.
+ */
 export const MAX_WAIT_SECONDS = 900;
 
-/** The process whose end frees the lock: a command, or Pulumi. */
+/** The process that has the lock, and whose end frees it: a `pulumi-swarm` command, or Pulumi. */
 export interface Holder {
-  /** The same in all processes that share the lock. */
+  /** Id of the run. It is the same in all processes that share the lock. */
   run: string;
   user: string;
   host: string;
   pid: number;
-  /** Equal for two processes only if they see the same process numbers. Host names aren't unique. */
+  /** Id of the computer, as host names aren't unique. Equal for two processes only if they see the same `pid`s. */
   computer: string;
-  /** Tells the process from a later process with the same number. Only on Linux. */
+  /** When the process has started, which tells it from a later process with the same `pid`. Only on Linux. */
   start?: string;
 }
 
@@ -53,7 +57,10 @@ export function rollbackWork(stack: string): string {
   return `a rollback of ${stack}`;
 }
 
-/** True if the work may remove services of the stack, which the state declares until that work has ended. */
+/**
+ * True if the work under this lock may remove services of the stack. Pulumi's state lists such services until the work
+ * has ended, so a health check must not report them as missing.
+ */
 export function mayRemoveServices({ what }: LockContent, stack: string): boolean {
   return [DEPLOYMENT_WORK, REMOVAL_WORK, rollbackWork(stack)].includes(what);
 }
@@ -68,7 +75,7 @@ const UNREADABLE: LockContent = {
   token: '',
 };
 
-/** A lock in an unknown format counts too, and expires like any other. */
+/** Returns the swarm's lock, if it has one. A lock in an unknown format counts too, and expires like any other. */
 export function lockAmong(configs: readonly ApiSwarmFile[]): Lock | undefined {
   const config = configs.find(isLockConfig);
   if (!config) return undefined;
@@ -102,7 +109,10 @@ export function describeWork({ what, holder, config }: Lock): string {
   return `${what}, by ${describeHolder(holder)} since ${describeTime(config.CreatedAt)}`;
 }
 
-/** A second run of the same environment doesn't wait: it was planned against a state that the first run is changing. */
+/**
+ * True if a run may wait for this lock, which it may only if the lock is known to be another environment's. A second
+ * run of the same environment fails instead: it was planned against a state that the first run is changing.
+ */
 export function mayWaitFor({ environment }: Lock, waiting: LockContent): boolean {
   return environment !== undefined && environment !== waiting.environment;
 }

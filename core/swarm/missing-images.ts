@@ -1,7 +1,8 @@
 /**
- * Keeps tasks off a node that has missed a built image, which the node couldn't pull either. The node has a label for the
- * image, and the services with that image have a constraint against the label. When the node gets the image, only the
- * label is removed: no service changes, and no task restarts.
+ * Keeps tasks off a node that lacks a built image, as when the node was down while the image was copied. Such an image
+ * is in no registry, so the node can't pull it. The node gets a label such as `pulumi-swarm.lacks.shop-web_3f2a90c`,
+ * and the services with that image get a constraint against the label. When the node receives the image, only the label
+ * is removed: no service changes, and no task restarts.
  */
 import { basename } from 'node:path';
 import { normalImage, repositoryOf } from '../compose/image';

@@ -1,7 +1,9 @@
 /**
- * The MTU of a swarm: the largest IP packet between its nodes. The option of the ingress network records it, so that it
- * holds for every run and for swarms that were set up by hand. Docker subtracts the headers of VXLAN and IPsec from the
- * option of an overlay network itself (moby, libnetwork/drivers/overlay, maxMTU).
+ * Reads a swarm's MTU, the largest IP packet between its nodes, and puts it into requests for networks. The MTU is
+ * stored as an option of the ingress network, so every run finds it, also in a swarm that was set up by hand.
+ *
+ * An overlay network gets the same value: Docker subtracts the headers of VXLAN and IPsec itself (moby,
+ * libnetwork/drivers/overlay, maxMTU).
  */
 import { copyOf } from '../docker/network-options';
 import { type NetworkRequest } from '../docker/requests';

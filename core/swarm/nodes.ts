@@ -1,3 +1,4 @@
+/** Reads the entries of the managers' list of nodes (`docker node ls`), and matches them with declared nodes. */
 import type { ApiNode } from '../docker/types';
 import { canonicalAddress, hostOf } from '../ip-addresses';
 
@@ -39,10 +40,16 @@ export function isNamed(node: ApiNode, { name }: { name: string }): boolean {
   return hostnameOf(node).toLowerCase() === name.toLowerCase();
 }
 
-/** Finds a node's entry by address or name: its host name may have changed, or the swarm may also have a stale entry. */
+/**
+ * Finds the entry of a declared node by its address or its name, as the host name may have changed. Stale entries may
+ * match too, so it prefers a Ready entry, and then an entry with the node's name.
+ */
 export function entryOf(node: { name: string; address: string }, entries: readonly ApiNode[]): ApiNode | undefined {
-  const own = [...entries.filter((entry) => isAt(entry, node)), ...entries.filter((entry) => isNamed(entry, node))];
-  return own.find(isReady) ?? own.find((entry) => isNamed(entry, node)) ?? own[0];
+  const matching = [
+    ...entries.filter((entry) => isAt(entry, node)),
+    ...entries.filter((entry) => isNamed(entry, node)),
+  ];
+  return matching.find(isReady) ?? matching.find((entry) => isNamed(entry, node)) ?? matching[0];
 }
 
 /** Returns a node's host name, or its id if it has none. */

@@ -1,4 +1,4 @@
-/** Records which environment owns a swarm. The mark is a label of the swarm itself, so that it outlasts every node. */
+/** Records which environment owns a swarm. This "mark" is a label of the swarm itself, so it outlasts every node. */
 import type { SwarmSpec } from '../docker/types';
 import { withFix } from '../errors';
 
@@ -22,11 +22,14 @@ export function markOf({ Labels }: SwarmSpec): string | undefined {
 
 /** Returns the spec with this owner's mark, or without any. Other labels stay. */
 export function withMark(spec: SwarmSpec, owner: Owner | undefined): SwarmSpec {
-  const { [OWNER_LABEL]: _former, ...others } = spec.Labels ?? {};
-  return { ...spec, Labels: owner ? { ...others, [OWNER_LABEL]: ownerName(owner) } : others };
+  const { [OWNER_LABEL]: _former, ...otherLabels } = spec.Labels ?? {};
+  return { ...spec, Labels: owner ? { ...otherLabels, [OWNER_LABEL]: ownerName(owner) } : otherLabels };
 }
 
-/** Returns the message for a stack on another program's swarm. Taking the swarm over is no fix: it would lock the owner out. */
+/**
+ * Returns the error message for a ComposeStack on a swarm that another environment owns. The fix is to become a guest.
+ * It doesn't offer to take the swarm over, which would lock the owner out.
+ */
 export function guestStackRefusal(stack: string, owner: string): string {
   return withFix(
     `stack ${stack}: its swarm belongs to ${owner}, and a ComposeStack can't deploy to another Pulumi project's or stack's`,

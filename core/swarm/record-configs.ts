@@ -1,4 +1,7 @@
-/** What all records in the configs of a swarm have in common. */
+/**
+ * Encodes and decodes the records that pulumi-swarm stores in Docker configs, such as releases and guests. The content
+ * is gzipped JSON. A label names the kind of record, and its value is the number of the format.
+ */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { ApiSwarmFile } from '../docker/types';
 import { RECORD_FORMATS, type RecordLabel, upgradeRecord } from '../old-formats/swarm-records';
@@ -10,7 +13,7 @@ export interface RecordConfig {
   labels: Record<string, string>;
 }
 
-/** Returns the content and the label of a config that holds a record, as compressed JSON. */
+/** Returns the content and the label of a config that stores a record, as compressed JSON. */
 export function pack(
   label: RecordLabel,
   record: object,

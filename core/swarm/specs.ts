@@ -29,28 +29,27 @@ export function isInMemory(options: Readonly<Record<string, string>> | null | un
   return options?.type === 'tmpfs';
 }
 
-/** True for what the manual calls a service with data. */
+/** True for a "service with data": one that writes to a volume or a folder (see {@link storageOf}). */
 export function hasData({ TaskTemplate }: ServiceSpec): boolean {
   return storageOf(TaskTemplate).length > 0;
 }
 
-const FOREIGN = 'service ';
+const FOREIGN_PREFIX = 'service ';
 
 /**
- * Returns the name of a service in the compose file. A service that was labelled by hand may have a name outside of the
- * stack.
+ * Returns the key of a service in the compose file: `web` for `shop_web`. A service that got the stack's label by hand
+ * may lack the stack's prefix. It gets a key that no compose file can have: `service notes` for `notes`.
  */
 export function nameInStack(stack: string, { Name }: Pick<ServiceSpec, 'Name'>): string {
-  return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN}${Name}`;
+  return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN_PREFIX}${Name}`;
 }
 
 /** Returns true for the key of a service that has the label of the stack but not its name. */
 export function isForeignKey(name: string): boolean {
-  return name.startsWith(FOREIGN);
+  return name.startsWith(FOREIGN_PREFIX);
 }
 
 /** True if a service is connected to a network. */
-
 export function isConnected({ Spec }: ApiService, { Id, Name }: ApiNetwork): boolean {
   return (Spec.TaskTemplate.Networks ?? []).some(({ Target }) => Target === Id || Target === Name);
 }
