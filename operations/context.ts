@@ -10,12 +10,16 @@ export interface StepContext {
   /** Shows a line that stays in the output. */
   info(message: string): void;
   warn(message: string): void;
-  /** Shows a part of the work on a line of its own. Absent where only the status is shown. */
+  /** Shows a sub-step, such as the copy of an image to one node, on its own line. Absent if only `status` is shown. */
   report?(progress: PartProgress): void;
-  /** True to wait for an election, but not for managers that are off, as they may stay off for long. Default: false. */
+  /**
+   * What to do if no manager works. True: wait only while the managers elect a leader, and not for managers that are
+   * off, as they may stay off for long. Default: wait for both.
+   */
   waitsForElectionsOnly?: boolean;
 }
 
+/** Shows each notice as an info or a warning, by its level. */
 export function tell(notices: readonly Notice[], context: Pick<StepContext, 'info' | 'warn'>): void {
   for (const { level, text } of notices) context[level](text);
 }
@@ -33,7 +37,7 @@ export function loggingContext(machine: string, signal: AbortSignal, log: Machin
   return { signal, status: show, info: show, warn: show };
 }
 
-/** Shows `work` on a line of its own. If the work fails, the end of its step says so. */
+/** Runs `work` as a sub-step with its own line. A failure isn't reported here, but by the step that contains it. */
 export async function asPart(
   context: StepContext,
   label: string,

@@ -18,6 +18,7 @@ export class NoManager extends StepError {
   /** True if a login was refused. Another try could lock the user out. */
   readonly isLoginRefused: boolean;
 
+  /** @param errors one for each manager, in the same order */
   constructor(managers: readonly MachineEndpoint[], errors: unknown[]) {
     const causes = errors.map((error, index) => {
       const cause = error instanceof StepError ? error.parts.cause : messageOf(error);
@@ -32,9 +33,12 @@ export class NoManager extends StepError {
     this.mayBeElection = errors.some(isServerError);
     this.areAllOff = errors.every(isUnreachable);
     this.isLoginRefused = errors.some((error) => isRefusal(error) && error.code !== 'host-key');
-    const others = errors.filter((error) => !isLocked(error));
-    this.mayComeBack =
-      !errors.every(isRefusal) && others.some(others.length < errors.length ? isServerError : isManagerLost);
+    // Waiting helps if a manager is lost or has no leader. If some managers are locked, it only helps if another
+    // manager answers, and has no leader yet.
+    const notLocked = errors.filter((error) => !isLocked(error));
+    const isAnyLocked = notLocked.length < errors.length;
+    const isWorthWaiting = isAnyLocked ? isServerError : isManagerLost;
+    this.mayComeBack = !errors.every(isRefusal) && notLocked.some(isWorthWaiting);
   }
 }
 
@@ -75,19 +79,24 @@ export function isServerError(error: unknown): boolean {
 }
 
 /**
- * Returns false if the only manager doesn't answer. A server error may mean that the swarm has more managers than were asked.
+ * True if the message should speak of quorum, which it shouldn't if a swarm's only manager is off. If only one manager
+ * was asked, and it returns a server error, the swarm may have more managers, so that counts too.
  * @param errors one for each manager
  */
 function isAboutQuorum(errors: readonly unknown[]): boolean {
   return errors.length !== 1 || errors.some(isServerError);
 }
 
+/**
+ * Returns the error's code, and the first fix that applies: unlock, repair a manager, correct a login, start managers.
+ */
 function whyNone(errors: unknown[]): Pick<FailureParts, 'code' | 'fix'> {
   if (errors.some(isLocked)) return { code: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
   const start = isAboutQuorum(errors)
     ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
     : `start the machine, or Docker on it; for a machine that locks you out, or is lost and needs \`restore\`, see ${page('recovery.md')}`;
-  // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
+  // Unless a manager reports a missing leader, one working login may be enough, so a refused login is worth fixing
+  // first.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
   const damaged = errors.filter((error) => error instanceof StepError).find(({ code }) => code === 'damaged-state');
   const fix = damaged?.parts.fix ?? refusal?.parts.fix ?? start;

@@ -1,4 +1,7 @@
-/** Connects to machines: one SSH connection per machine, which also carries the Engine API. */
+/**
+ * The way to the machines, for the command and the provider. Keeps one SSH connection per machine, through which
+ * Docker's Engine API is called too, and finds a manager that works for each call to the swarm.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineApi } from '../../core/docker/engine-api';
 import { type ApiSwarm } from '../../core/docker/types';
@@ -25,7 +28,7 @@ export interface SwarmTarget {
   limits?: Partial<Limits>;
 }
 
-/** The part of a swarm's description that is needed to connect: its managers, without their advertise addresses. */
+/** A {@link SwarmTarget} whose managers need no advertise addresses, which is enough to connect. */
 interface ReachableSwarm extends Omit<SwarmTarget, 'managers'> {
   managers: readonly MachineEndpoint[];
 }
@@ -64,7 +67,7 @@ export type RunOnManager = <T>(work: (manager: ConnectedMachine) => Promise<T>) 
 /** The connections to one swarm. */
 export interface SwarmAccess {
   onManager: RunOnManager;
-  /** Tries only once, as more tries for a machine that is off would only take time. */
+  /** Logs in to a machine. Tries only once, as more tries for a machine that is off would only take time. */
   logIn: (machine: MachineEndpoint) => Promise<SshConnection>;
   signal: AbortSignal;
   /** The caller's name, if it is a guest of the swarm. */
@@ -153,9 +156,11 @@ export class Access {
       } catch (error) {
         context.signal.throwIfAborted();
         const mayRetry = mayComeBack(error, context.waitsForElectionsOnly);
-        // Noticing that a manager has died during the work can take longer than the whole wait for another one.
+        // If the first failure is in the work, the wait starts again: noticing that a manager has died can take longer
+        // than the whole wait for another one.
         if (!hasFailed && !(error instanceof NoManager)) deadline = Date.now() + quorumWaitMs;
         hasFailed = true;
+        // The cached manager wasn't checked before the work, so drop it, and look for another one without a pause.
         if (cached && mayRetry) {
           if (this.last?.manager === cached) this.last.at = 0;
           continue;
@@ -172,15 +177,16 @@ export class Access {
   private cachedManager({ managers, clusterId }: ReachableSwarm, avoid?: string): LiveManager | undefined {
     if (!this.last || Date.now() - this.last.at > REUSE_MS) return undefined;
     const { name, swarm } = this.last.manager;
-    const isAmong = name !== avoid && swarm.ID === clusterId && managers.some((manager) => manager.name === name);
-    return isAmong ? this.last.manager : undefined;
+    const isUsable = name !== avoid && swarm.ID === clusterId && managers.some((manager) => manager.name === name);
+    return isUsable ? this.last.manager : undefined;
   }
 
+  /** Returns a working manager. The manager `avoid` is only asked if none of the others works. */
   private async findManager(swarm: ReachableSwarm, context: AccessContext, avoid?: string): Promise<LiveManager> {
     const managers = this.allManagersOf(swarm);
-    const others = managers.filter(({ name }) => name !== avoid);
-    if (others.length === 0 || others.length === managers.length) return this.liveManager(swarm, context);
-    return this.askManagers(others, swarm.clusterId, context).catch(() => this.liveManager(swarm, context));
+    const preferred = managers.filter(({ name }) => name !== avoid);
+    if (preferred.length === 0 || preferred.length === managers.length) return this.liveManager(swarm, context);
+    return this.askManagers(preferred, swarm.clusterId, context).catch(() => this.liveManager(swarm, context));
   }
 
   /**
@@ -262,7 +268,7 @@ export class Access {
     const swarm = await reached.api.swarmInspect({ signal: context.signal }).catch(async (error: unknown) => {
       throw await withEngineError(error, reached.api, context.signal);
     });
-    // A guest knows its swarm by the owner's mark, as the owner may have restored it under a new id.
+    // A guest accepts another id, as the owner may have restored the swarm. It goes by the swarm's owner label instead.
     if (clusterId !== undefined && swarm.ID !== clusterId && this.guest === undefined)
       throw foreignManager(manager.name, swarm.ID, clusterId);
     return { ...reached, swarm };
@@ -315,11 +321,11 @@ function retryOptions({ signal, status }: AccessContext): GetOptions {
   return { signal, onRetry: status };
 }
 
-function foreignManager(machine: string, found: string, wanted: string): StepError {
+function foreignManager(machine: string, actualId: string, wantedId: string): StepError {
   return new StepError({
     subject: machine,
     step: 'looking for a manager',
-    cause: `it is a manager of the swarm ${found}, not of ${wanted}`,
+    cause: `it is a manager of the swarm ${actualId}, not of ${wantedId}`,
     fix: 'run `pulumi refresh` to update the state',
   });
 }

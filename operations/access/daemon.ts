@@ -6,7 +6,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { type StepContext } from '../context';
 import daemonScript from './daemon.sh';
 
-/** Needs the variables that daemon.sh names. */
+/** The script that does the work on the machine. It needs the variables ACTION and DAEMON_JSON; see daemon.sh. */
 export const DAEMON_SCRIPT: string = leftoverInterfacesScript + daemonScript;
 
 /** Timeout in seconds for validating a file, on a slow machine. */

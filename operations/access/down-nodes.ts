@@ -23,7 +23,7 @@ type Context = Pick<AccessContext, 'signal'>;
 type NodesByMachine = ReadonlyMap<string, ApiNode>;
 
 export class DownNodes {
-  /** The managers to ask. Without any, no machine counts as Down. */
+  /** The managers to ask, which the caller sets once it knows them. Without any, no machine counts as Down. */
   managers: readonly MachineEndpoint[] = [];
   private latest?: { at: number; nodes: Promise<NodesByMachine> };
 
@@ -39,6 +39,7 @@ export class DownNodes {
    */
   async byMachine({ signal }: Context, maxAgeMs = SHARED_MS): Promise<NodesByMachine> {
     if (!this.latest || Date.now() - this.latest.at > maxAgeMs) {
+      // `at` is Infinity until the answer arrives, so that all callers share a request that is still running.
       const latest = { at: Infinity, nodes: this.read(signal).then((nodes) => this.index(nodes)) };
       this.latest = latest;
       void latest.nodes.then(() => (latest.at = Date.now()));
@@ -65,8 +66,8 @@ export class DownNodes {
   }
 
   /**
-   * Waits for a short step on a machine, and gives up early if the swarm reports it as Down. So an engine that hangs costs
-   * no more time than a machine that is off.
+   * Waits for a short step on a machine, and gives up early if the swarm reports it as Down. So an engine that hangs
+   * costs no more time than a machine that is off.
    * @throws StepError (`unreachable`), or the error of the work
    */
   unlessDown<T>(
@@ -85,6 +86,7 @@ export class DownNodes {
 
   /** Of several entries for one machine, takes the one that is Ready, or else the newest. */
   private index(nodes: readonly ApiNode[]): NodesByMachine {
+    // The best entry is sorted last, as a Map keeps the last value of a key.
     const ranked = nodes.toSorted(
       (one, other) => Number(isReady(one)) - Number(isReady(other)) || (one.CreatedAt < other.CreatedAt ? -1 : 1),
     );

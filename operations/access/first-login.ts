@@ -1,4 +1,7 @@
-/** Logs in to machines that no environment knows yet, and reads their swarm. Nothing on them is changed. */
+/**
+ * For `init --from`, which makes a project from an existing swarm: logs in to machines that no environment knows yet,
+ * and reads their swarm. Nothing on them is changed.
+ */
 import { type ApiInfo, type ApiSwarm } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { hostOf } from '../../core/ip-addresses';
@@ -14,7 +17,9 @@ export interface Visited extends ConnectedMachine {
   info: ApiInfo;
 }
 
-/** @param machine if it has no `hostKey`, the key that it presents is trusted, unless known_hosts has a different key */
+/**
+ * @param machine if it has no `hostKey`, the key that it presents is trusted, unless known_hosts has a different key
+ */
 export async function firstLogin(access: Access, machine: MachineEndpoint, context: AccessContext): Promise<Visited> {
   const hostKey = machine.connection.hostKey ?? formatHostKey(await access.hostKeyOf(machine, context));
   const connected = await access.connect({ ...machine, connection: { ...machine.connection, hostKey } }, context);

@@ -1,4 +1,8 @@
-/** The managers that may answer for a swarm, besides those that a caller names. */
+/**
+ * Remembers all managers of a swarm that a run has heard of. While managers are being replaced, a resource that is
+ * being deleted knows only the old ones, and a new resource only the new ones. `Access` also asks the managers in this
+ * list.
+ */
 import { type ManagerEndpoint } from '../../core/swarm/endpoints';
 
 /** By swarm id and machine name. */
@@ -8,7 +12,7 @@ export class KnownManagers {
   private readonly current: Managers = new Map();
   private readonly former: Managers = new Map();
 
-  /** Sets the managers that the environment declares. A resource that is being deleted knows only the old ones. */
+  /** Sets the managers that the environment declares in this run. */
   declare(clusterId: string, managers: readonly ManagerEndpoint[]): void {
     this.current.set(clusterId, new Map(managers.map((manager) => [manager.name, manager])));
   }

@@ -17,10 +17,12 @@ export const DEFAULT_ANSWER_SECONDS = 120;
 
 export type StackLimits = Partial<Record<`${'start' | 'answer' | 'converge'}TimeoutSeconds`, number>>;
 
+/** Returns how long a deployment waits for a further task to become ready. */
 export function startSecondsOf(limits: StackLimits = {}, fallback = DEFAULT_CONVERGE_SECONDS): number {
   return limits.startTimeoutSeconds ?? limits.convergeTimeoutSeconds ?? fallback;
 }
 
+/** Returns how long a running task has to answer on its ports and sites. */
 export function answerSecondsOf(limits: StackLimits = {}, fallback = DEFAULT_ANSWER_SECONDS): number {
   return limits.answerTimeoutSeconds ?? limits.convergeTimeoutSeconds ?? fallback;
 }

@@ -35,8 +35,9 @@ export async function changeNode(
 }
 
 /**
- * Lists the nodes that a manager returns, which must include all managers. A leader that has lost quorum still answers
- * for some 10 s (swarmkit's election timeout) but can't change anything, so it counts as an error.
+ * Lists the nodes, and throws if the list shows that the managers have no quorum. A leader that has lost quorum still
+ * answers for some 10 s (swarmkit's election timeout), but can't change anything.
+ * @param filters must let all managers through, as they are counted
  */
 export async function listWithQuorum(
   { name, api }: ConnectedMachine,

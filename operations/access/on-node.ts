@@ -1,4 +1,7 @@
-/** Works on a node of the swarm, which may be unreachable or lack a login. */
+/**
+ * Runs work on the machine of a node, as to find out why a task fails there. The machine may be unreachable, and the
+ * environment may have no login for it.
+ */
 import { type Agreements } from '../../core/agreements';
 import type { ApiNode } from '../../core/docker/types';
 import { Failure } from '../../core/errors';
@@ -21,7 +24,7 @@ export interface Investigation {
 
 export type NodeAccess = Pick<Investigation, 'machineOf' | 'signal'>;
 
-/** Three tries of five seconds at most, and a login. */
+/** Default time limit for work on a node: enough for a login, and three tries of five seconds each. */
 export const NODE_SECONDS = 30;
 
 /** Works on a node, within a time limit. */

@@ -1,4 +1,7 @@
-/** Keeps an environment from changing another environment's swarm, and from deleting objects that it didn't create. */
+/**
+ * Keeps an environment from changing another environment's swarm, and from deleting objects that it didn't create.
+ * A swarm's "mark" is a label with the name of its owner, such as `shop/production` (core/swarm/owner.ts).
+ */
 import { type Agreements } from '../../core/agreements';
 import { commandLine } from '../../core/command-line';
 import { type ApiSwarm } from '../../core/docker/types';
@@ -8,6 +11,7 @@ import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
 /** The environment that wants to use a swarm. */
 export interface Caller {
   owner: Owner;
+  /** What the user has allowed for this run, such as taking the swarm from another owner (`takeFrom`). */
   agreements: Agreements;
   /** For a guest, the name of the swarm's owner. */
   guestOf?: string;
@@ -21,9 +25,9 @@ export class ForeignSwarm extends Error {
     caller: Caller,
   ) {
     const { owner, guestOf } = caller;
-    const [project = '', other = ''] = mark.split('/');
+    const [project = '', environment = ''] = mark.split('/');
     const cause =
-      `${machine} is in the swarm of the environment ${other} of the project ${project}, ` +
+      `${machine} is in the swarm of the environment ${environment} of the project ${project}, ` +
       `not of ${guestOf ?? ownerName(owner)}; nothing was changed`;
     const forget = `To forget ${owner.environment} and change nothing on the machines: ${leaveCommand(owner.environment)}`;
     super(
@@ -43,7 +47,12 @@ function ownerFixes(mark: string, { owner, agreements }: Caller): [string, strin
   ];
 }
 
-/** @param machine a manager of the swarm @throws ForeignSwarm */
+/**
+ * Accepts a swarm without a mark, with the caller's own mark, or with the mark from which the user has agreed to take
+ * it. For a guest, a mark has to be its owner's.
+ * @param machine a manager of the swarm, for the message
+ * @throws ForeignSwarm
+ */
 export function assertOwnedBy(caller: Caller, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
   const { owner, agreements, guestOf } = caller;
   const mark = markOf(Spec);
@@ -52,6 +61,7 @@ export function assertOwnedBy(caller: Caller, machine: string, { Spec }: Pick<Ap
 }
 
 /**
+ * Returns the refusal of a run that would remove the swarm, and with it objects that aren't the environment's.
  * @param foreign the objects that the environment didn't create, such as `service notes`
  * @param action the refused command
  */

@@ -43,8 +43,9 @@ export async function setRole(
 }
 
 /**
- * A promoted node enters Raft through one manager that it knows, which may be dead. Docker then starts its swarm part
- * again to try another, and with autolock that start needs the key (moby 26.1, daemon/cluster/noderunner.go).
+ * Prepares for a node that locks itself during its promotion. A promoted node enters Raft through one manager that it
+ * knows, which may be dead. Docker then restarts its swarm component to try another manager, and with autolock, that
+ * restart needs the unlock key (moby 26.1, daemon/cluster/noderunner.go).
  * @returns a function that unlocks the node if that has happened; undefined without autolock
  * @throws StepError if the machine can't be reached: the promotion could leave it locked
  */

@@ -38,7 +38,7 @@ export interface SwarmState extends RunningSwarm {
   networkNames: Readonly<Record<string, string>>;
 }
 
-/** Reads everything in a swarm but its fresh containers. */
+/** Reads everything in a swarm but the temporary services of `exec --fresh`, and their tasks. */
 export async function readSwarmState(manager: ConnectedMachine, { signal }: Context): Promise<SwarmState> {
   const { api } = manager;
   const [contents, tasks] = await Promise.all([readContents(manager, { signal }), api.tasks({}, { signal })]);
@@ -48,7 +48,7 @@ export async function readSwarmState(manager: ConnectedMachine, { signal }: Cont
   return { ...contents, networks, networkNames, tasks: tasks.filter((task) => !isOfFresh(task)) };
 }
 
-/** Reads everything in a swarm but its tasks and fresh containers. */
+/** Reads everything in a swarm but its tasks, and the temporary services of `exec --fresh`. */
 export async function readContents({ api }: ConnectedMachine, { signal }: Context): Promise<SwarmContents> {
   const [nodes, services, networks, configs, secrets] = await Promise.all([
     api.nodes({}, { signal }),
@@ -68,13 +68,13 @@ export async function withHostNetworks(
 ): Promise<ApiNetwork[]> {
   const targets = services.flatMap(({ Spec }) => Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target);
   const unlisted = [...new Set(targets)].filter((id) => !networks.some(({ Id, Name }) => id === Id || id === Name));
-  const found = unlisted.map((id) =>
+  const lookups = unlisted.map((id) =>
     api.network(id, { signal }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
       return [];
     }),
   );
-  return [...networks, ...(await Promise.all(found)).flat()];
+  return [...networks, ...(await Promise.all(lookups)).flat()];
 }
 
 /** Changes the spec of a service, unless it has the change already or somebody has removed it. */
@@ -90,7 +90,10 @@ export function changeService(
   });
 }
 
-/** Updates a service, also with the spec that it has, unless somebody has removed it. @param specFor undefined: no update */
+/**
+ * Updates a service, even if the new spec equals its current one. Does nothing if somebody has removed the service.
+ * @param specFor returns the new spec; undefined to skip the update
+ */
 export async function writeSpec(
   onManager: RunOnManager,
   id: string,

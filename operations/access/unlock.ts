@@ -1,4 +1,7 @@
-/** With autolock, a restarted manager needs the unlock key before it takes part in the swarm again. */
+/**
+ * Unlocks managers. With Docker's autolock, a restarted manager needs the unlock key before it takes part in the swarm
+ * again. An unlock can leave Docker broken in ways that only its restart fixes, so this file checks the result too.
+ */
 import { ApiError } from '../../core/docker/engine-api';
 import { hasCode, messageOf, StepError, withFix } from '../../core/errors';
 import { type StepContext } from '../context';
@@ -16,7 +19,7 @@ type Context = Pick<StepContext, 'signal' | 'status'>;
  */
 const CALL_SECONDS = 20;
 
-/** An unlocked manager is in the ingress network within 5 s, measured on a busy lab. */
+/** How long to wait for an unlocked manager to join the ingress network. On busy test machines, it took up to 5 s. */
 const JOIN_MS = 20_000;
 
 /** On busy lab machines with one core, 8 of 37 unlocks left the manager without networks, once three in a row. */
@@ -83,8 +86,9 @@ async function unlockAndWait(
 }
 
 /**
- * A node that has locked itself while Docker ran (see roles.ts) still has its overlay networks. After an unlock it would be
- * Ready, but the other nodes would no longer reach its tasks (seen with Docker 26.1).
+ * Restarts Docker on a locked node that still has overlay networks. Such a node has locked itself while Docker ran (see
+ * roles.ts). Without the restart, it would be Ready after the unlock, but the other nodes would no longer reach its
+ * tasks (seen with Docker 26.1).
  */
 async function restartIfSelfLocked(
   { name, api, ssh }: ConnectedMachine,
@@ -110,9 +114,11 @@ async function faultAfterUnlock(
 }
 
 /**
+ * True if an unlocked manager hasn't joined the ingress network within JOIN_MS.
+ *
  * An unlock tells Docker's networking that the node leaves the swarm, and then that it joins. If the first is handled
- * last, the node is Ready, but has no overlay network until Docker restarts (moby 26.1: `UnlockSwarm` in daemon/cluster,
- * `agentClose` in libnetwork). The ingress network shows that, as every node takes part in it.
+ * last, the node is Ready, but has no overlay network until Docker restarts (moby 26.1: `UnlockSwarm` in
+ * daemon/cluster, `agentClose` in libnetwork). The ingress network shows that, as every node takes part in it.
  */
 function lacksNetworks({ name, api }: ConnectedMachine, limitSeconds: number, context: Context): Promise<boolean> {
   const { signal } = context;
@@ -121,8 +127,8 @@ function lacksNetworks({ name, api }: ConnectedMachine, limitSeconds: number, co
   let lacksSince: number | undefined;
   return waitUntil(wait, context, async (): Promise<Observation<boolean>> => {
     try {
-      const listed = (await api.networks({}, { signal })).find(({ Ingress }) => Ingress);
-      if (!listed || (await api.network(listed.Id, { signal })).Peers?.length) return { done: false };
+      const ingress = (await api.networks({}, { signal })).find(({ Ingress }) => Ingress);
+      if (!ingress || (await api.network(ingress.Id, { signal })).Peers?.length) return { done: false };
     } catch (error) {
       // Quorum is lost for a moment if another manager has to restart.
       signal.throwIfAborted();
@@ -191,12 +197,12 @@ async function unlockWithAny(
   limitSeconds: number,
   context: StepContext,
 ): Promise<void> {
-  const [key = '', ...others] = keys;
+  const [key = '', ...otherKeys] = keys;
   try {
     await unlockIfLocked(machine, key, limitSeconds, context);
   } catch (error) {
-    if (!hasCode(error, 'wrong-unlock-key') || others.length === 0) throw error;
-    await unlockWithAny(machine, others, limitSeconds, context);
+    if (!hasCode(error, 'wrong-unlock-key') || otherKeys.length === 0) throw error;
+    await unlockWithAny(machine, otherKeys, limitSeconds, context);
   }
 }
 
@@ -212,8 +218,9 @@ async function unlock({ name, api }: ConnectedMachine, key: string, { signal }: 
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof ApiError && error.parts.cause.includes('invalid key')) throw wrongKey(name);
-    const goesOn = error instanceof StepError && (error.code === 'time-limit' || error instanceof ApiError);
-    if (!goesOn) throw error;
+    // After a timeout or another error of the engine, the caller checks the manager's state, and tries again.
+    const mayRetry = error instanceof StepError && (error.code === 'time-limit' || error instanceof ApiError);
+    if (!mayRetry) throw error;
   }
 }
 

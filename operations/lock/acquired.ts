@@ -1,4 +1,8 @@
-/** The time from when a process asks for the swarm's lock until it releases it. */
+/**
+ * Takes a swarm's lock for this process, renews it in the background, and removes it at the end. The lock is a lease:
+ * it expires without renewals (core/swarm/lock.ts). `SwarmLock` (index.ts) creates an instance when work first asks for
+ * the lock, and calls `confirm` before each piece of work on a manager.
+ */
 import { type EngineApi } from '../../core/docker/engine-api';
 import { hasCode } from '../../core/errors';
 import { LEASE_SECONDS, type LockContent, RENEWAL_SECONDS } from '../../core/swarm/lock';
@@ -8,10 +12,10 @@ import { type Lease, type LockContext, renewLease, takeLease } from './lease';
 /** After this time without a renewal, as after a laptop's sleep, work on a manager waits for a renewal. */
 const TRUST_SECONDS = LEASE_SECONDS / 2;
 
-/** Leaves time for a second attempt within the lease if a manager hangs. */
+/** Time limit for one renewal. It leaves time for a second attempt within the lease if a manager hangs. */
 const ATTEMPT_SECONDS = 20;
 
-/** Pulumi kills a provider 5 s after it has told it to end. */
+/** Time limit for removing the locks: Pulumi kills a provider 5 s after it has told it to end. */
 const UNLOCK_SECONDS = 4;
 
 /** Returns the API of any manager of a swarm that has quorum. */
@@ -37,7 +41,11 @@ export class AcquiredLocks {
     return this.leases.has(swarmId);
   }
 
-  /** Makes sure that this run has the lock. Needs no call while the renewals succeed. @throws Failure (`lock-taken` or `lock-lost`) */
+  /**
+   * Makes sure that this run has the lock. Returns at once after a recent renewal. Otherwise takes or renews the lock,
+   * in one attempt that concurrent callers share.
+   * @throws Failure (`lock-taken` or `lock-lost`)
+   */
   async confirm(swarmId: string, api: EngineApi, { signal, status }: LockContext): Promise<void> {
     this.signal.throwIfAborted();
     if (Date.now() - (this.leases.get(swarmId)?.renewedAt ?? 0) < TRUST_SECONDS * 1000) return;
@@ -50,7 +58,10 @@ export class AcquiredLocks {
     await untilAborted(signal, attempt);
   }
 
-  /** Never fails: the swarm may be gone, and a lock that stays frees itself. */
+  /**
+   * Stops the renewals, and removes the locks, except those that another process of this run has created ("borrowed").
+   * Never fails: the swarm may be gone, and a lock that stays expires.
+   */
   async unlock(): Promise<void> {
     this.ending.abort();
     for (const timer of this.timers.values()) clearTimeout(timer);
@@ -81,7 +92,7 @@ export class AcquiredLocks {
   private scheduleRenewal(swarmId: string): void {
     if (this.ending.signal.aborted || this.signal.aborted) return;
     const renew = async (): Promise<void> => {
-      // A failure doesn't end the work, which may be what restarts the managers.
+      // A renewal that reaches no manager doesn't end the work, as the work itself may be restarting the managers.
       await within({ seconds: ATTEMPT_SECONDS, signal: this.ending.signal }, async (signal) =>
         this.takeOrRenew(swarmId, await this.findManager(swarmId, signal), { signal, status: () => undefined }),
       ).catch(() => undefined);

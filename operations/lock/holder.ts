@@ -1,4 +1,4 @@
-/** Identifies the process that holds a swarm's lock, and finds out whether it still runs. */
+/** Identifies the process that has a swarm's lock, and finds out whether it still runs. */
 import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname, networkInterfaces, userInfo } from 'node:os';
@@ -17,12 +17,15 @@ export function holderFor(pid: number): Holder {
   return { run, user, host: hostname(), pid, computer, start };
 }
 
-/** Returns `unknown` without a proof, as for every process of another computer. */
+/**
+ * Tells whether the process still runs. That is `unknown` on another computer. It is also `unknown` if the id is in use
+ * but the start times can't be compared, as outside Linux: a later process may have got the same id.
+ */
 export function stateOf({ computer, pid, start }: Holder): 'running' | 'ended' | 'unknown' {
   if (computer !== thisComputer()) return 'unknown';
-  const found = linuxProcess(pid);
-  if (!found || start === undefined) return exists(pid) ? 'unknown' : 'ended';
-  return found.start === start && !found.isZombie ? 'running' : 'ended';
+  const current = linuxProcess(pid);
+  if (!current || start === undefined) return exists(pid) ? 'unknown' : 'ended';
+  return current.start === start && !current.isZombie ? 'running' : 'ended';
 }
 
 /** True for a process of this computer that isn't known to have ended. */
@@ -39,14 +42,20 @@ export function exists(pid: number): boolean {
   }
 }
 
-/** Source: proc_pid_stat(5), fields 3 and 22. Field 2 is a name in brackets, which may have any character. */
+/**
+ * Reads the state and the start time of a process; undefined if it doesn't exist, or without /proc.
+ * Source: proc_pid_stat(5), fields 3 and 22. Field 2 is a name in brackets, which may have any character.
+ */
 function linuxProcess(pid: number): { start?: string; isZombie: boolean } | undefined {
   const stat = orUndefined(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
   const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
   return fields && { start: fields[19], isZombie: fields[0] === 'Z' };
 }
 
-/** The containers of one Linux computer share the id of its boot, but each has its own process numbers. */
+/**
+ * Returns an id that two processes share only if they see the same process ids. On Linux, it hashes the host name with
+ * the boot id and the PID namespace, which tells containers apart; elsewhere, with the MAC addresses.
+ */
 function thisComputer(): string {
   const traits =
     orUndefined(() => [readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'), readlinkSync('/proc/self/ns/pid')]) ??

@@ -1,9 +1,9 @@
 /**
  * Lets one run at a time change a swarm, across computers.
  *
- * Work starts without the lock if no manager answers, as it may be the work that forms, unlocks or recovers the swarm. So
- * `Access.onManager` confirms the lock before all work on a manager: the run takes the lock as soon as it can, and stops if
- * it has lost it.
+ * Work starts without the lock if no manager answers, as it may be the work that forms, unlocks or recovers the swarm.
+ * So `Access.onManager` confirms the lock before all work on a manager: the run takes the lock as soon as it can, and
+ * stops if it has lost it.
  */
 import { randomUUID } from 'node:crypto';
 import { type EngineApi } from '../../core/docker/engine-api';
@@ -31,12 +31,13 @@ type AskManagers = (managers: MachineEndpoint[], swarmId: string, signal: AbortS
 export class SwarmLock {
   holder: Holder = holderFor(process.pid);
   private acquired?: AcquiredLocks;
+  /** The calls of `during` that are running, plus all direct calls of `acquire`. `during` unlocks when this is 0. */
   private users = 0;
   private unlocking?: Promise<void>;
-  /** By the id of the swarm, and by name. */
+  /** The managers to ask for the lock, by the id of the swarm, and by name. */
   private readonly managers = new Map<string, Map<string, MachineEndpoint>>();
   /** Id of the swarm whose manager has answered last. */
-  private answering?: string;
+  private lastSwarmId?: string;
 
   /** @param environment returns the name of the owner or guest whose run this is */
   constructor(
@@ -45,13 +46,13 @@ export class SwarmLock {
   ) {}
 
   get isHeld(): boolean {
-    return this.answering !== undefined && this.acquired?.has(this.answering) === true;
+    return this.lastSwarmId !== undefined && this.acquired?.has(this.lastSwarmId) === true;
   }
 
   /** The swarm whose lock this process has, with all managers that have answered for it; undefined without the lock. */
   get heldSwarm(): { clusterId: string; managers: MachineEndpoint[] } | undefined {
-    if (this.answering === undefined || !this.isHeld) return undefined;
-    return { clusterId: this.answering, managers: [...(this.managers.get(this.answering)?.values() ?? [])] };
+    if (this.lastSwarmId === undefined || !this.isHeld) return undefined;
+    return { clusterId: this.lastSwarmId, managers: [...(this.managers.get(this.lastSwarmId)?.values() ?? [])] };
   }
 
   /** Records that one of these managers has answered for a swarm. */
@@ -59,14 +60,14 @@ export class SwarmLock {
     const known = this.managers.get(swarmId) ?? new Map<string, MachineEndpoint>();
     for (const manager of managers) known.set(manager.name, manager);
     this.managers.set(swarmId, known);
-    this.answering = swarmId;
+    this.lastSwarmId = swarmId;
   }
 
-  /** Implements {@link WithLock}. @param work gets the signal of {@link acquire} */
+  /** Implements {@link WithLock}. @param work gets a signal that is aborted if the lock is taken or lost */
   async during<T>(what: string, context: LockContext, work: (failure: AbortSignal) => Promise<T>): Promise<T> {
     try {
       const failure = await this.acquire(what, context);
-      // The work may hide the lock's error, or report it as an interruption.
+      // The lock's error wins over the work's result, as the work may hide it, or report it as an interruption.
       return await work(failure).finally(() => {
         failure.throwIfAborted();
       });
@@ -76,7 +77,8 @@ export class SwarmLock {
   }
 
   /**
-   * Keeps the lock until {@link release}. Takes it at once if a manager has answered before, and still does.
+   * Asks for the lock, and keeps it until {@link unlock}. Takes it at once if a manager has answered before, and still
+   * does. Otherwise {@link confirm} takes it before the first work on a manager.
    * @returns a signal that is aborted with a later Failure (`lock-taken` or `lock-lost`)
    * @throws Failure (`lock-taken` or `lock-lost`)
    */
@@ -88,18 +90,22 @@ export class SwarmLock {
       this.findManager,
     ));
     acquired.signal.throwIfAborted();
-    const swarmId = this.answering;
+    const swarmId = this.lastSwarmId;
     if (swarmId === undefined || acquired.has(swarmId)) return acquired.signal;
     try {
       await acquired.confirm(swarmId, await this.findManager(swarmId, context.signal), context);
     } catch (error) {
+      // If no manager works, go on without the lock for now.
       if (!(error instanceof NoManager) && !mayComeBack(error)) throw error;
-      this.answering = undefined;
+      this.lastSwarmId = undefined;
     }
     return acquired.signal;
   }
 
-  /** Does nothing unless this process has asked for the lock. @throws Failure (`lock-taken` or `lock-lost`) */
+  /**
+   * Makes sure that this process has the lock of the manager's swarm, if it has asked for the lock at all.
+   * @throws Failure (`lock-taken` or `lock-lost`)
+   */
   async confirm({ api, swarm }: Manager, context: LockContext): Promise<void> {
     await this.acquired?.confirm(swarm.ID, api, context);
   }

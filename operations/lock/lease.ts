@@ -1,4 +1,7 @@
-/** Takes, reads and renews a swarm's lock (core/swarm/lock.ts) through one manager. */
+/**
+ * Takes, reads and renews a swarm's lock through one manager. The lock is a config with a fixed name, so only one run
+ * can create it. It expires unless that run keeps changing its label (core/swarm/lock.ts).
+ */
 import { type EngineApi } from '../../core/docker/engine-api';
 import { ApiError, isNotFound } from '../../core/docker/engine-client';
 import {
@@ -34,11 +37,18 @@ export async function readLock(api: EngineApi, signal: AbortSignal): Promise<Loc
   return lockAmong(await api.configs({ name: [LOCK_NAME] }, { signal }));
 }
 
-/** Waits while the run of another environment has the lock. @throws Failure (`lock-taken`) */
+/**
+ * Creates the lock. If it exists already:
+ * - a lock of this same run is shared;
+ * - an abandoned lock is removed;
+ * - another environment's lock is waited for, up to MAX_WAIT_SECONDS;
+ * - any other lock is a failure.
+ * @throws Failure (`lock-taken`)
+ */
 export async function takeLease(api: EngineApi, content: LockContent, context: LockContext): Promise<Lease> {
   const { signal } = context;
   const deadline = Date.now() + MAX_WAIT_SECONDS * 1000;
-  let awaited: string | undefined;
+  let announcedLockId: string | undefined;
   for (;;) {
     signal.throwIfAborted();
     const renewedAt = Date.now();
@@ -54,14 +64,14 @@ export async function takeLease(api: EngineApi, content: LockContent, context: L
     if (lock.holder.run === content.holder.run)
       return { configId: lock.config.ID, isBorrowed: lock.token !== content.token, renewedAt: 0 };
     if (mayWaitFor(lock, content) && Date.now() < deadline) {
-      if (awaited !== lock.config.ID) context.status(`waiting for ${lock.environment}: ${describeWork(lock)}`);
-      awaited = lock.config.ID;
+      if (announcedLockId !== lock.config.ID) context.status(`waiting for ${lock.environment}: ${describeWork(lock)}`);
+      announcedLockId = lock.config.ID;
       if (await isInUse(api, lock, { signal, status: () => undefined })) {
         await pause(RETRY_SECONDS, signal);
         continue;
       }
     } else if (await isInUse(api, lock, context)) throw lockTaken(lock);
-    // By its id, so that the new lock of a quicker run stays.
+    // The lock is abandoned. Remove it by its id, not its name, so that the new lock of a quicker run stays.
     await api.configRemove(lock.config.ID, { signal }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
     });
@@ -69,8 +79,11 @@ export async function takeLease(api: EngineApi, content: LockContent, context: L
 }
 
 /**
- * Watches a lock until it is renewed, removed or expired. Its time stamp proves nothing: clocks differ, and a holder can't
- * renew while the managers reboot. So only the seconds count in which a manager answers.
+ * True if the run that has the lock is still alive. If its process can't be checked on this computer, watches the lock:
+ * a renewal means true, and its removal, or LEASE_SECONDS without a renewal, mean false.
+ *
+ * The lock's time stamp proves nothing: clocks differ, and a run can't renew while the managers reboot. So only the
+ * seconds count in which a manager answers.
  */
 async function isInUse(api: EngineApi, lock: Lock, { signal, status }: LockContext): Promise<boolean> {
   const state = stateOf(lock.holder);

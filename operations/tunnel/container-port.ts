@@ -1,6 +1,7 @@
 /**
- * Reaches a port of a container from inside its network namespace, with programs of the node. So it needs neither an image
- * nor sshd's forwarding, and also reaches internal networks and servers that listen on loopback only.
+ * The remote end of a tunnel: lists the ports of a container, and connects to one. It enters the container's network
+ * namespace with the node's own nsenter and bash. So it needs neither a helper image nor sshd's forwarding, and also
+ * reaches internal networks and servers that listen on loopback only.
  */
 import { type Socket } from 'node:net';
 import { isNotFound } from '../../core/docker/engine-api';
@@ -29,11 +30,11 @@ export async function networkOf(
 ): Promise<ContainerNetwork | undefined> {
   try {
     const { State, NetworkSettings } = await machine.api.container(container, { signal });
-    // At the address in the ingress network, Docker drops connections to unpublished ports without an answer.
+    // Leaves out the ingress network, where Docker drops connections to unpublished ports without an answer.
     const { ingress: _, ...networks } = NetworkSettings.Networks ?? {};
-    const own = Object.values(networks).map(({ IPAddress }) => IPAddress);
+    const networkAddresses = Object.values(networks).map(({ IPAddress }) => IPAddress);
     return State.Running
-      ? { machine, pid: State.Pid, addresses: [...LOOPBACK_ADDRESSES, ...own.filter(Boolean)] }
+      ? { machine, pid: State.Pid, addresses: [...LOOPBACK_ADDRESSES, ...networkAddresses.filter(Boolean)] }
       : undefined;
   } catch (error) {
     if (isNotFound(error)) return undefined;
@@ -48,7 +49,7 @@ export async function listenersOf({ machine, pid }: ContainerNetwork, signal: Ab
   return parseListeners(await machine.ssh.run("reading a container's ports", command, { signal }));
 }
 
-/** Returns their ports, each once. */
+/** Returns the ports of the listeners, each once. */
 export function portsOf(listeners: readonly Listener[]): number[] {
   return [...new Set(listeners.map(({ port }) => port))];
 }
@@ -72,12 +73,16 @@ export function parseListeners(table: string): Listener[] {
     .sort((one, other) => one.port - other.port);
 }
 
+/** Returns the IPv4 address of a socket that is bound to one; nothing for a wildcard, loopback or IPv6 address. */
 function boundAddress(hex: string): Pick<Listener, 'address'> {
   const [, ipv4] = /^(?:0{16}FFFF0000)?(?!0{8})(\w{8})$/.exec(hex) ?? [];
   return ipv4 === undefined || LOOPBACK.test(hex) ? {} : { address: Buffer.from(ipv4, 'hex').reverse().join('.') };
 }
 
-/** Carries a connection to the port until one side closes it. @throws Error if the port or the node doesn't answer */
+/**
+ * Passes data between a local socket and the container's port until one side closes.
+ * @throws Error if the port or the node doesn't answer
+ */
 export async function relay(
   { machine, pid, addresses }: ContainerNetwork,
   port: number,

@@ -1,4 +1,6 @@
-/** The end of a tunnel on this computer. */
+/**
+ * The local end of the command `tunnel`: listens on a port of this computer, and hands each connection to a callback.
+ */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { Failure, messageOf } from '../../core/errors';
@@ -8,19 +10,19 @@ export const LOOPBACK = '127.0.0.1';
 
 export class TunnelListener {
   private readonly sockets = new Set<Socket>();
-  /** A client may end its request and still wait for the answer. */
+  /** Allows half-open connections, as a client may end its request and still wait for the answer. */
   private readonly server = createServer({ allowHalfOpen: true, noDelay: true });
 
   /**
-   * @param carry passes a connection on, and resolves when its other end has closed
-   * @param onFailure called if `carry` throws; the client's connection is reset then
+   * @param forward passes a connection on, and resolves when its other end has closed
+   * @param onFailure called if `forward` throws; the client's connection is reset then
    */
-  constructor(carry: (socket: Socket) => Promise<void>, onFailure: (error: unknown) => void) {
+  constructor(forward: (socket: Socket) => Promise<void>, onFailure: (error: unknown) => void) {
     this.server.on('connection', (socket) => {
       this.sockets.add(socket);
       // A client that resets its connection is no error of the tunnel.
       socket.on('error', () => undefined).once('close', () => this.sockets.delete(socket));
-      carry(socket).then(
+      forward(socket).then(
         () => socket.end().resume(),
         (error: unknown) => {
           if (socket.destroyed) return;
@@ -32,12 +34,12 @@ export class TunnelListener {
   }
 
   /** Listens on the first of the ports that is free and allowed; 0 stands for any. @returns the port */
-  async listen(port: number, ...others: number[]): Promise<number> {
+  async listen(port: number, ...fallbacks: number[]): Promise<number> {
     try {
       await once(this.server.listen(port, LOOPBACK), 'listening');
       return (this.server.address() as AddressInfo).port;
     } catch (error) {
-      const [next, ...rest] = others;
+      const [next, ...rest] = fallbacks;
       if (next !== undefined) return this.listen(next, ...rest);
       const causes: Partial<Record<string, string>> = { EADDRINUSE: 'it is in use', EACCES: 'only root may use it' };
       const cause = causes[(error as NodeJS.ErrnoException).code ?? ''] ?? messageOf(error);
