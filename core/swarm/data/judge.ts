@@ -1,5 +1,6 @@
 /** Compares the data that a service has with what its next task would get. Every way to start a task asks this function. */
 import { repositoryOf } from '../../compose/image';
+import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
@@ -223,11 +224,15 @@ function unlessHarmless(loss: LeftData, comparison: Comparison): LeftData | unde
   return isStillUsed || isScratch(entry.path) ? undefined : loss;
 }
 
-/** A program follows its data to another path only if something tells it to. */
-function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | undefined): LeftData | undefined {
-  if (loss.entry.image !== imageOf(next)) return undefined;
-  const settingsOf = ({ TaskTemplate: { ContainerSpec: container } }: ServiceSpec): string =>
+/**
+ * Judges a volume that is mounted at another path. That is a loss if the service keeps its image name and its settings, as
+ * nothing then tells the program of the path. Any change of those may tell it, and so gets only a warning.
+ */
+function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | undefined): LeftData {
+  const settingsOf = ({ Labels, TaskTemplate: { ContainerSpec: container } }: ServiceSpec): string =>
     canonical([
+      // The label has the image as it was declared, without the digest that a pull may have changed.
+      Labels?.[IMAGE_LABEL] ?? '',
       container?.Env?.toSorted().join() ?? '',
       commandOf({ ContainerSpec: container }),
       container?.Dir ?? '',

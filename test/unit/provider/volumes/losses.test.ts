@@ -143,8 +143,11 @@ describe('a service with rows in a volume', () => {
     expect(await data.refusal(() => data.up({ volumes }))).toContain(message);
   });
 
-  it('is only warned of another target together with another setting', async () => {
-    await data.up({ volumes: ['data:/app/data'], environment: { DATA: '/app/data' } });
+  it.each([
+    ['setting', { environment: { DATA: '/app/data' } }],
+    ['image', { image: 'store:2' }],
+  ])('is only warned of another target together with another %s', async (_, change) => {
+    await data.up({ volumes: ['data:/app/data'], ...change });
     expect([data.rows('/app/data'), data.app.scene.warnings]).toEqual([
       'rows',
       [expect.stringContaining('still looks in /data')],
