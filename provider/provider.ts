@@ -71,7 +71,8 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
   const failureRecord = new FailureRecord(run);
   const guestGuard = new GuestGuard(run);
   const progress = new Progress();
-  const sharedSets = [progress.unfinished, run.objects.declared, run.objects.handled];
+  const portFilter = new PortFilterResource(run);
+  const sharedSets = [progress.unfinished, run.objects.declared, run.objects.handled, portFilter.moves.declared];
   // The swarm's lock is taken in the name of the Pulumi process, so that all providers of its run share it.
   run.access.lock.holder = holderFor(process.ppid);
   const resources = [
@@ -80,7 +81,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     new HostKeyResource(run.access),
     new PreflightResource(run, power),
     new HostResource(run),
-    new PortFilterResource(run),
+    portFilter,
     new ScriptResource(run.access),
     new EngineResource(run),
     new BackupResource(run),

@@ -5,7 +5,7 @@ import { StepError } from '../../../core/errors';
 import { NO_RULES } from '../../../core/hosts/published-ports';
 import { portOrRange } from '../../../core/hosts/rules';
 import { type HostScript } from '../../../core/hosts/script';
-import { type PortFilterInputs } from '../../../core/settings/values';
+import { type MemberHost, type PortFilterInputs } from '../../../core/settings/values';
 import { type SshConnection } from '../../../core/ssh/session';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../../../core/state/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
@@ -41,6 +41,7 @@ import { digestOf } from '../host/member';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { readEarlier, writeEarlier } from './earlier';
+import { FilterMoves } from './moves';
 import { assertCanWait, assertOthersCanWait } from './outage';
 import { filterId, filterPart, filterRemoval, type FilterSettings } from './part';
 
@@ -69,6 +70,7 @@ const NO_FILTER = { rules: NO_RULES, ports: [] } as unknown as FilterState;
 export class PortFilterResource implements Resource<PortFilterInputs, PortFilterOutputs> {
   readonly token = 'swarm:index:PortFilter';
   readonly endsWithMachines = true;
+  readonly moves: FilterMoves;
 
   /** The filters in this run's program, by machine; none in a destroy. */
   private readonly declared = new Map<string, PreviewInputs<PortFilterInputs>>();
@@ -79,9 +81,11 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
 
   constructor(
     private readonly run: RunParts<
-      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'notices'
+      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'notices' | 'state'
     >,
-  ) {}
+  ) {
+    this.moves = new FilterMoves(this.token, run.state);
+  }
 
   check(inputs: PreviewInputs<PortFilterInputs>): CheckResult {
     const settings = settingsOf(inputs);
@@ -92,6 +96,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     if (!settings) return { failures };
     const { name, rules, ports } = settings;
     this.declared.set(name, inputs);
+    const members = this.membersFor([settings], inputs.members);
+    if (members !== undefined && members !== UNKNOWN) this.moves.declare(inputs, { rules, ports, members });
     if (!['open', 'closed'].includes(rules.policy))
       failures.push({ property: 'rules.policy', reason: 'must be open or closed' });
     for (const [index, { published, protocol }] of ports.entries()) {
@@ -144,7 +150,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   ): Promise<{ id: string; outputs: PortFilterOutputs }> {
     const { name } = inputs;
     const id = `${name}/${filterId(inputs)}`;
-    const predecessor = this.replaced.get(name);
+    const predecessor = this.replaced.get(name) ?? (await this.moves.predecessorOf(inputs, context.urn));
     const pending = await this.postpone(inputs, predecessor ?? NO_FILTER, context);
     if (pending) return { id, outputs: pending };
     const ssh = await this.run.access.ssh(inputs, context);
@@ -191,7 +197,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const { inputs } = old;
     const { name } = inputs;
     if (this.pending.has(name)) return;
-    const successor = this.declared.get(name) as PortFilterInputs | undefined;
+    const successor = this.successorOf(inputs);
     const members = getResolved(this.run.environment.members) ?? [...this.run.checked.nodesSoFar.values()];
     const isInUse = members.some((member) => member.name === name);
     // Its node has said that the machine stays as it is.
@@ -219,19 +225,27 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     return machineOf(connection);
   }
 
-  hasSuccessor({ name }: PortFilterInputs): boolean {
-    return this.declared.has(name);
+  hasSuccessor(inputs: PortFilterInputs): boolean {
+    return this.successorOf(inputs) !== undefined;
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {
     return new Set();
   }
 
-  /** Returns the addresses of the nodes, if the rules need them; undefined if this run doesn't know them. */
+  /** Returns the filter that the program has for the machine of an old filter. */
+  private successorOf(old: PortFilterInputs): PortFilterInputs | undefined {
+    const replacement = this.declared.get(old.name);
+    if (replacement) return replacement as PortFilterInputs;
+    const moved = this.moves.successorOf(old);
+    return moved && { ...old, ...moved };
+  }
+
+  /** Returns the nodes, or none if no rule names `members`; undefined if this run doesn't know them. */
   private membersFor(all: readonly FilterState[], given: PreviewInputs<PortFilterInputs>['members']) {
     if (!all.some(({ rules }) => rules.allow.some(({ from }) => from?.includes('members')))) return [];
     const members = given ?? this.run.environment.members;
-    return members && (getResolved(members)?.map(({ address }) => address) ?? UNKNOWN);
+    return members && (getResolved(members)?.map(({ name, address }) => ({ name, address })) ?? UNKNOWN);
   }
 
   private hashOf(inputs: PreviewInputs<PortFilterInputs>): string | Unknown | undefined {
@@ -240,7 +254,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const members = this.membersFor([settings], inputs.members);
     if (members === undefined || members === UNKNOWN) return members;
     // The members are hashed separately: generating each machine's rules for all members would take quadratic time.
-    return digestOf([filterPart(settings, []).setupScripts.map(({ variables }) => variables), members]);
+    return digestOf([filterPart(settings, []).setupScripts.map(({ variables }) => variables), addressesOf(members)]);
   }
 
   /**
@@ -310,9 +324,10 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
       });
     }
     const { installSeconds } = withDefaultLimits(limits);
-    const now = await setUp(ssh, [filterPart(inputs, members, earlier)], installSeconds, context);
+    const addresses = addressesOf(members);
+    const now = await setUp(ssh, [filterPart(inputs, addresses, earlier)], installSeconds, context);
     const final =
-      earlier.length === 0 ? now : (await readSettings(ssh, [filterPart(inputs, members)], context.signal)).wanted;
+      earlier.length === 0 ? now : (await readSettings(ssh, [filterPart(inputs, addresses)], context.signal)).wanted;
     return { name, installed: getResolved(this.hashOf(inputs)), found: final.publishedPorts };
   }
 }
@@ -327,6 +342,10 @@ function needsTransition(old: FilterSettings, wanted: FilterSettings): boolean {
 async function isInSwarm(ssh: SshConnection, { signal }: OperationContext): Promise<boolean> {
   const info = await new EngineApi(ssh).info({ signal }).catch(() => undefined);
   return info !== undefined && ['active', 'locked'].includes(info.Swarm.LocalNodeState);
+}
+
+function addressesOf(members: readonly MemberHost[]): string[] {
+  return members.map(({ address }) => address);
 }
 
 function appliedOf({ inputs: { rules, ports }, outputs }: ExistingFilter): FilterState {

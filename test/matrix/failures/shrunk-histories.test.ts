@@ -31,6 +31,7 @@ it.each([
   ['a removed mount is refused', '1+0: change-mount removed, up'],
   ['a folder in place of a volume is refused', '1+0: change-mount folder, up'],
   ['a mount with another target is refused', '1+0: change-mount target, up'],
+  ['a pulled image doesn’t hide another target', '1+0: move-tags, pull, change-mount target, up'],
   ['a database doesn’t start after its volume was pruned', '1+0: prune-volumes db-stopped, up-refresh'],
   ['a volume that swarm has created again is unhealthy', '1+0: prune-volumes db-restarted'],
   ['a renamed stack doesn’t start on a pruned volume', '1+0: prune-volumes db-stopped, rename-stack shop, up'],
@@ -45,6 +46,10 @@ it.each([
   ['a port stays until its site works', '1+0: only-port, up, add-stack, break-start blog memory, only-site, pulumi-up'],
   ['a renamed stack comes back if its successor fails', '1+0: rename-stack shop, break-source deaf, pulumi-up'],
   ['a new parent removes nothing', '1+0: parent agreed, pulumi-up'],
+  [
+    'a failed release in a move keeps the old port open',
+    '1+0: move-port web, break-source crashing, parent agreed, up',
+  ],
   ['a move doesn’t take a swarm over without its manager', '1+1: parent agreed, remove-node node1, up'],
   ['a move doesn’t start on a pruned volume', '1+0: prune-volumes db-stopped, parent agreed, rename-stack shop, up'],
   [

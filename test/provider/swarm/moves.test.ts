@@ -31,7 +31,20 @@ it('a replacement that is created first keeps what it has taken over', async () 
   swarm.expectRunning();
 });
 
+it('a move keeps the rule of a removed port until its release has succeeded', async () => {
+  swarm.variables.SWARM_ALLOW_TAKEOVER = 'prod';
+  const { missingImages } = swarm.simulation.swarm.workload;
+  missingImages.add('report:2');
+  await swarm.configure({ port: 8082, report: 'report:2' });
+  await expect(swarm.run('up', {})).rejects.toThrow('report:2');
+  expect(swarm.openAmong(8081, 8082)).toEqual([8081, 8082]);
+  missingImages.clear();
+  await swarm.run('up', {});
+  expect(swarm.openAmong(8081, 8082)).toEqual([8082]);
+  await swarm.expectUnchanged();
+});
+
 it('a destroy leaves nothing behind', async () => {
-  await swarm.run('destroy', MOVED);
+  await swarm.run('destroy', {});
   expect(swarm.footprint).toEqual(NO_FOOTPRINT);
 });

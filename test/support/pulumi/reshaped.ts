@@ -82,7 +82,7 @@ export class Reshaped {
     return footprintOf(this.simulation);
   }
 
-  async configure({ port = 8081, machines = 2, cluster = {}, settings = {} } = {}): Promise<void> {
+  async configure({ port = 8081, report = 'report:1', machines = 2, cluster = {}, settings = {} } = {}): Promise<void> {
     const services = {
       web: { build: 'web', ports: [`${port}:80`], deploy: QUICK },
       db: {
@@ -90,7 +90,7 @@ export class Reshaped {
         volumes: ['data:/data'],
         deploy: { ...QUICK, placement: { constraints: machines > 1 ? ['node.role == worker'] : [] } },
       },
-      report: { image: 'report:1', deploy: { mode: 'replicated-job' } },
+      report: { image: report, deploy: { mode: 'replicated-job' } },
     };
     writeFileSync(this.project.file('app.yaml'), JSON.stringify({ services, volumes: { data: {} } }));
     const { lan, key } = this.machines;
