@@ -31,8 +31,8 @@ export function withVariableFiles(scope: Scope, files: readonly VariableFile[], 
       reading.isUnknown = true;
     } else if ('text' in read) {
       texts.push({ path, text: read.text });
-    } else if (required || read.kind === undefined) {
-      // An optional file is skipped if it is missing, a folder or too large. Other failures have no `kind`.
+    } else if (required || (read.kind !== 'missing' && read.kind !== 'folder')) {
+      // An optional `.env` may be a folder, such as a virtual environment of Python.
       const code = read.kind === 'missing' ? 'missing-env-file' : undefined;
       reading.failAt(at, `${reading.nameOf(path)}: ${read.failure}`, code);
     }

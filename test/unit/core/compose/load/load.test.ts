@@ -2,7 +2,9 @@
 import * as fc from 'fast-check';
 import { parseDotenv } from '../../../../../core/compose/load/dotenv';
 import { envFileName } from '../../../../../core/compose/load/reading';
+import { parseCompose } from '../../../../../core/compose/parse';
 import { formatProblem } from '../../../../../core/compose/yaml/source';
+import type { Read } from '../../../../../core/read-text';
 import { APPLICATIONS, showing } from '../../../../support/compose/applications';
 import { type Application, parseApplication, problemsIn } from '../../../../support/compose/judge';
 
@@ -129,6 +131,17 @@ describe('loading a stack warns of', () => {
       ),
     ]);
   });
+});
+
+it.each([
+  ['folder', []],
+  ['too large', ['compose.yaml:1: include[0]: db/.env: is unreadable']],
+] as const)('the .env of an included application is skipped only if it is no file: %s', (kind, problems) => {
+  const read = (file: string): Read =>
+    file.endsWith('.env') ? { failure: 'is unreadable', kind } : { text: 'services: {db: {image: db}}' };
+  const compose = { file: 'compose.yaml', text: 'include: [db/compose.yaml]' };
+  const parsed = parseCompose(compose, { read, list: () => ({ failure: 'no such file', kind: 'missing' }) });
+  expect(parsed.problems.map(formatProblem)).toEqual(problems);
 });
 
 it('a service turns off the healthcheck that it inherits', () => {
