@@ -94,7 +94,7 @@ async function update(running: RunningEnvironment, checked: readonly UpdateResul
   for (const result of results) if ('failure' in result) console.error(`error: ${messageOf(result.failure)}`);
   const updated = results.filter(hasSucceeded);
   const rebooted = updated.filter(({ updates }) => updates.rebootFor.length > 0);
-  const failed = [...checked, ...results].filter((node) => !hasSucceeded(node)).length;
+  const failed = new Set([...checked, ...results].filter((node) => !hasSucceeded(node)).map(({ name }) => name)).size;
   console.log(
     `\n${updated.length} of ${checked.length} nodes updated, ${rebooted.length} of them rebooted; ${failed} failed${heldBackNote([...checked, ...results])}`,
   );

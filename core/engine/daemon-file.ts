@@ -1,6 +1,7 @@
 /** Checks of a daemon.json that need no machine. `dockerd --validate` runs later, on the machine. */
 import { isIP } from 'node:net';
 import type { Problem } from '../problem';
+import { ownValue } from '../records';
 import { isRegistryHost } from '../registries';
 import { overlap, parseNetwork } from '../ip-addresses';
 
@@ -36,7 +37,7 @@ export function withLogRotation<File extends DaemonFile>(file: File): File {
 /** Returns every problem of a swarm node's daemon.json that can be found without a machine. */
 export function checkDaemonFile(file: DaemonFile, path: string, usedAddresses: UsedAddresses = {}): Problem[] {
   return Object.entries(file).flatMap(([key, value]) => {
-    const check = CHECKS[key];
+    const check = ownValue(CHECKS, key);
     const problemAt = (message: string, at = ''): Problem => ({ path: `${path}.${key}${at}`, message });
     return check ? check(value, problemAt, usedAddresses, file) : [];
   });

@@ -64,9 +64,7 @@ function checkKey({ keyFingerprint, keyUrl, key }: SigningKey, problem: ProblemA
   const problems: Problem[] = [];
   const isValidFingerprint = canonicalFingerprint(keyFingerprint) !== undefined;
   if (!isValidFingerprint) problems.push(problem('keyFingerprint', 'must be a fingerprint, 40 hexadecimal digits'));
-  if ((keyUrl === undefined) === (key === undefined)) {
-    problems.push(problem('keyUrl', 'set either keyUrl or key, not both'));
-  }
+  if ((keyUrl === undefined) === (key === undefined)) problems.push(problem('keyUrl', 'set either keyUrl or key'));
   if (keyUrl !== undefined && !isUrl(keyUrl)) problems.push(problem('keyUrl', NOT_A_URL));
   const refusal = isValidFingerprint && key !== undefined ? keyRefusal(Buffer.from(key), keyFingerprint) : undefined;
   if (refusal !== undefined) problems.push(problem('key', refusal));

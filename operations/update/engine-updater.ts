@@ -150,7 +150,7 @@ export class EngineUpdater {
       await restartStuckEngine(await this.access.connect(machine, context), limits.engineSeconds, context);
       isBack = await this.isBack(change, nodeId, key, context);
     }
-    if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
+    if (!isBack && !isFoundByName) throw lostMemberError(machine.name, this.environment);
     if (isBack) await this.activate(change, nodeId, fullyReplicated, context);
     // In a "split", the nodes' versions of Docker can't share encrypted networks (./split-encryption.ts). Services
     // can't work then, so they aren't judged. The node whose update ends the split restarts them instead.
@@ -330,14 +330,14 @@ function foreignMemberError(machine: string): StepError {
  * Returns the error for a node that is no longer in the swarm after its restart. The next nodes would be lost in the
  * same way.
  */
-function lostMemberError(machine: string): StepError {
+function lostMemberError(machine: string, environment: string): StepError {
   return new StepError({
     subject: machine,
     step: 'changing its engine',
     cause: 'since the restart of Docker it is no longer a node of the swarm',
     fix:
       'correct the data folder of Docker (`docker info`), or let the machine join again: ' +
-      commandLine('up', '--refresh'),
+      commandLine('up', environment, '--refresh'),
   });
 }
 

@@ -17,7 +17,7 @@ describe('a daemon.json', () => {
         ],
         ...{ labels: ['rack=3', 'room='], 'data-root': '/srv/docker', 'storage-driver': 'overlay2' },
         ...{ 'firewall-backend': 'nftables', features: { 'swarm-nftables': true } },
-        ...{ 'live-restore': false, 'log-opts': { 'max-size': '10m' }, debug: true, 'key-of-tomorrow': 1 },
+        ...{ 'live-restore': false, 'log-opts': { 'max-size': '10m' }, debug: true, 'key-of-tomorrow': 1, toString: 1 },
       }),
     ).toEqual([]);
   });

@@ -144,7 +144,7 @@ describe('a change of an engine', () => {
     const swarm = new FakeSwarm([manager('node1'), worker('node2')]);
     const change = (): Promise<void> => Promise.resolve(void (swarm.state = 'inactive'));
     await expect(swarm.change('node2', { change })).rejects.toThrow(
-      /^node2: changing its engine failed: since the restart of Docker it is no longer a node of the swarm/,
+      /^node2: changing its engine failed: since the restart of Docker it is no longer a node of the swarm[^]* up \S+ --refresh$/,
     );
   });
 
