@@ -1,4 +1,9 @@
-/** Compares an edit with the state, for the changes that no resource could refuse before others have begun. */
+/**
+ * Compares an edit of the environment file with the state. The program calls this function of the provider before any
+ * machine changes, as two edits would do harm before a resource could refuse them:
+ * - A new node changes the default choice of HTTPS proxies, so that a node loses its proxy while DNS points at it.
+ * - The shared files on AWS (EFS) would be deleted, as they have left the file or the region has changed.
+ */
 import { withFix } from '../../core/errors';
 import { PROXY_LABEL } from '../../core/https/sites';
 import { type Edit, type EditVerdict, type ProxyChoice } from '../../core/state/edit';
@@ -11,11 +16,17 @@ import { type ExportedResource, isCurrent } from './stored-state';
 /** @param state of the whole Pulumi stack, which may have several environments */
 export function checkEdit({ environment, proxies, aws }: Edit, state: readonly ExportedResource[]): EditVerdict {
   const resources = descendantsOf(environment, state).filter(isCurrent);
-  const files = resources.find(isSharedFiles);
+  const sharedFiles = resources.find(isSharedFiles);
   const refusal = proxies && proxyRefusal(proxies, resources);
   if (refusal !== undefined) return { refusal };
-  if (!aws || !files || (aws.sharedFiles && aws.region === (regionOf(files) ?? aws.region))) return {};
-  return { refusal: deletionRefusal(files), warning: files.retainOnDelete ? retentionWarning(files) : undefined };
+  if (!aws || !sharedFiles) return {};
+  const storedRegion = regionOf(sharedFiles) ?? aws.region;
+  const keepsSharedFiles = aws.sharedFiles && aws.region === storedRegion;
+  if (keepsSharedFiles) return {};
+  return {
+    refusal: deletionRefusal(sharedFiles),
+    warning: sharedFiles.retainOnDelete ? retentionWarning(sharedFiles) : undefined,
+  };
 }
 
 function descendantsOf(ancestor: string, state: readonly ExportedResource[]): ExportedResource[] {
@@ -25,7 +36,7 @@ function descendantsOf(ancestor: string, state: readonly ExportedResource[]): Ex
   return state.filter(({ urn }) => family.has(urn));
 }
 
-/** Returns undefined unless a new node would take the proxy of a node that stays. */
+/** Returns a refusal if a new node would get a proxy while a node that stays loses its proxy; otherwise undefined. */
 function proxyRefusal({ chosen, passedOver }: ProxyChoice, resources: readonly StoredResource[]): string | undefined {
   const nodes = resources.filter(({ type }) => type === 'swarm:index:Node').map(({ inputs }) => inputs as StoredNode);
   const proxies = nodes.filter(({ labels }) => labels?.[PROXY_LABEL.key] === PROXY_LABEL.value).map(({ name }) => name);

@@ -5,10 +5,11 @@ import { type MachineEndpoint } from '../../core/swarm/endpoints';
 export type FilterState = Pick<PortFilterInputs, 'rules' | 'ports'>;
 
 /**
- * The resources of the program that Pulumi has shown to the provider so far. Each resource adds itself.
+ * The nodes and port filters of the program that Pulumi has shown to the provider so far in this run. Each of these
+ * resources adds itself, and other resources read them here.
  *
- * While the program runs, a reader can rely only on the resources that it depends on. The part is complete when Pulumi
- * deletes the resources that have left the program, which it does last. In a destroy it stays empty.
+ * While the program runs, a resource can only rely on finding the resources that it depends on. The lists are complete
+ * when Pulumi deletes the resources that have left the program, which it does last. In a destroy they stay empty.
  */
 export class CheckedResources {
   private readonly nodes = new Map<string, MachineEndpoint>();
@@ -20,7 +21,10 @@ export class CheckedResources {
     this.hasProgram = true;
   }
 
-  /** False in a destroy. Pulumi doesn't tell a provider which of its commands is running. */
+  /**
+   * True once the run is known to be an update or its preview; false in a destroy. Pulumi doesn't tell a provider which
+   * of its commands is running.
+   */
   get isUpdate(): boolean {
     return this.hasProgram;
   }

@@ -26,8 +26,9 @@ type Findings = Readonly<
 export type ReadonlyEnvironment = Omit<RunEnvironment, `record${string}`>;
 
 /**
- * The machines of the environment. Preflight fills this part in two steps: the declaration in `check`, and the findings
- * once the machines have passed. So it is complete for every resource that depends on Preflight.
+ * The machines of the environment, as all resources of a run see them. The resource Preflight fills this object in two
+ * steps: the declaration in `check`, and the findings once the machines have passed. So it is complete for every
+ * resource that depends on Preflight.
  *
  * It stays empty if Pulumi doesn't check Preflight: in a destroy, in a refresh, with a `--target` that leaves Preflight
  * out, and in a program without Preflight. Each reader has to decide what `undefined` means for it.

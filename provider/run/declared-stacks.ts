@@ -16,12 +16,16 @@ interface StackPorts {
 }
 
 /**
- * The stacks that the program declares. Claims and stacks fill this part in `check`.
+ * The stacks that the program declares, for resources that have to know about other stacks than their own. The
+ * resources Stack and Claim fill this object in `check`. A Claim stands for something that only one stack can use, such
+ * as a port.
  *
- * A program may give them a list of all its stacks, as the component ComposeStack does. Without that list, a stack that is
- * missing here may still be declared later in the run: see {@link isCompleteFor}.
+ * Pulumi checks the stacks one by one, so a stack that is missing here may be removed, or still to come. To tell these
+ * apart, a program may send the provider a list of all its stacks, as the component ComposeStack does, and name the
+ * list's id in the input `lists` of its resources. See {@link isCompleteFor}.
  */
 export class DeclaredStacks {
+  /** By stack name; null for a stack whose services are unknown. */
   private readonly outlines = new Map<string, StackOutline | null>();
   /** Cached, as guards ask for it once for each service. */
   private outlinesAsRecord?: StackOutlines;
@@ -31,6 +35,7 @@ export class DeclaredStacks {
   private readonly settings = new Map<string, StackAccess>();
   private readonly ports = new Map<string, StackPorts>();
   private readonly claims = new Set<string>();
+  /** URNs of the stacks that came with a list of all stacks. */
   private readonly urnsWithList = new Set<string>();
 
   /** Adds a stack from its own `check`. */
@@ -39,7 +44,10 @@ export class DeclaredStacks {
     this.outlinesAsRecord = undefined;
   }
 
-  /** Keeps a list of the program. It only counts once a resource names it: a destroy may run the program too. */
+  /**
+   * Keeps a list that the program has sent. Its stacks only count as declared once a resource names the list
+   * ({@link useLists}), as a destroy may run the program too.
+   */
   receiveList(id: string, list: ListedStacks): void {
     this.lists.set(id, list);
   }
@@ -90,12 +98,15 @@ export class DeclaredStacks {
     return needed.has(other);
   }
 
-  /** Adds the published ports of a stack. @returns those of the swarm's other stacks that Pulumi has checked so far */
-  addPorts(urn: string, own: StackPorts): ServicePort[] {
-    this.ports.set(urn, own);
-    return [...this.ports.values()].flatMap(({ stack, swarm, ports }) =>
-      stack !== own.stack && swarm === own.swarm ? ports : [],
-    );
+  /**
+   * Adds the published ports of a stack.
+   * @returns the ports of the other stacks on the same swarm that Pulumi has checked so far
+   */
+  addPorts(urn: string, added: StackPorts): ServicePort[] {
+    this.ports.set(urn, added);
+    return [...this.ports.values()]
+      .filter(({ stack, swarm }) => stack !== added.stack && swarm === added.swarm)
+      .flatMap(({ ports }) => ports);
   }
 
   addSettings(stack: string, settings: StackAccess): void {

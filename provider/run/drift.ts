@@ -1,8 +1,8 @@
 /** Describes drift: differences that do not come from a change of the environment file. */
 
 /**
- * Returns who changed a value, as the end of a sentence: `was changed by hand`. After an interrupted run this is
- * unknown, as that run may have changed the value itself; `make up` reports interrupted runs in SWARM_UNFINISHED.
+ * Returns the end of a sentence such as `was changed by hand`. After an interrupted run, it is unknown who changed a
+ * value, as that run may have changed it. The command's `up` sets SWARM_UNFINISHED in that case.
  */
 export function changedBy(): string {
   return process.env.SWARM_UNFINISHED ? 'since the last finished run' : 'by hand';

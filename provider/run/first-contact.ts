@@ -1,6 +1,10 @@
 /**
- * Who owns the swarm, and which machines are new to the environment. The program sends its intent, Preflight adds the
- * machines, and the owner check and the cluster add the swarm. The part is complete once Pulumi has handled the cluster.
+ * Collects what a run learns about whose swarm and machines it works on. With that, resources tell the environment's
+ * own services and settings from those that somebody else has made, as on a server that was in use before.
+ *
+ * The program first sends its "intent": the settings and stacks that it declares. Preflight adds the machines, and the
+ * check of the swarm's owner (owner-check.ts) and the Cluster add the swarm. All is known once Pulumi has handled the
+ * Cluster. A swarm's "mark" is the label with the name of its owner.
  */
 import { type ApiSwarm } from '../../core/docker/types';
 import { CONTINUED } from '../../core/failure-notes';
@@ -32,6 +36,7 @@ export class FirstSwarmContact {
   isRepairingSwarm = false;
   /** True if Preflight has found that the swarm of the state no longer exists. */
   isSwarmGone = false;
+  /** True if the swarm didn't have this environment's mark before the run. */
   private wasUnmarked = false;
 
   /** The stacks of the environment and of all applications, as far as the program has sent them. */
@@ -49,7 +54,7 @@ export class FirstSwarmContact {
     return generated.flatMap(([, model]) => activeRoutes(declaredLabels(model)));
   }
 
-  /** True if another application of the program than that of `stack` declares `other`. */
+  /** True if the stack `other` belongs to an application of the program that doesn't have the stack `stack`. */
   isOfOtherApplication(other: string, stack: string): boolean {
     const all = [this.intent?.stacks ?? {}, ...this.applications];
     return all.some((stacks) => Object.hasOwn(stacks, other) && !Object.hasOwn(stacks, stack));
@@ -71,8 +76,8 @@ export class FirstSwarmContact {
   }
 
   /**
-   * Returns true if this run continues a killed run, so objects that are missing in the state count as the environment's
-   * own.
+   * Returns true if this run continues a killed run, as the command tells through a variable. Objects that are missing
+   * in the state then count as the environment's own, since the killed run may have created them.
    */
   isContinued(urn: string): boolean {
     return this.isOwnSwarm && process.env[CONTINUED] === environmentOf(urn);

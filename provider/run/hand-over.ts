@@ -5,20 +5,26 @@ import { type DeclaredStacks } from './declared-stacks';
 /**
  * Tracks which stack may wait for which, when a port, volume or network moves from one stack to another in one run.
  *
- * For example, port 80 moves from `shop` to `blog`, and Pulumi updates both stacks at once. `blog` finds the port taken. It
- * waits while `shop` is pending, and fails if `shop` has finished without releasing the port. If `shop` has left the
- * program instead, `blog` replaces it: its release removes the service that has the port. For a network or folder, `blog`
- * is a successor that starts only after Pulumi has removed all of `shop`.
+ * For example, something moves from `shop` to `blog`:
+ * - If `shop` stays in the program, Pulumi updates both stacks at once, and `blog` finds its port taken. It waits while
+ *   `shop` is "pending", and fails if `shop` has finished without releasing the port.
+ * - If `shop` has left the program, and `blog` gets a port or volume, `blog` "replaces" it: the release of `blog`
+ *   removes the service that has the port.
+ * - If `shop` has left the program, and `blog` gets a network or folder, `blog` is its "successor": it starts only
+ *   after Pulumi has removed all of `shop`.
  *
- * Claims announce the stacks in `check` and the successors in `diff`. Each stack then reports its own progress. The part
- * is never complete, so a stack that waits has to ask again.
+ * The Claim resources, which stand for these ports, volumes and networks, announce the stacks in `check` and the
+ * successors in `diff`. Each stack then reports its own progress. So the answers change throughout the run, and a stack
+ * that waits has to ask again.
  */
 export class HandOver {
   /** The stacks that this run still has to finish, each with the stack that it waits for. */
   private readonly pending = new Map<string, string | undefined>();
   private readonly changing = new Set<string>();
   private readonly finished = new Set<string>();
+  /** The successors of each stack that has left the program. */
   private readonly successors = new Map<string, string[]>();
+  /** For each stack, the stacks that it replaces. */
   private readonly replaced = new Map<string, string[]>();
   private readonly leaving = new Set<string>();
   private readonly removed = new Set<string>();
@@ -95,6 +101,7 @@ export class HandOver {
     this.replaced.set(stack, [...this.replacedBy(stack), old]);
   }
 
+  /** Lists the stacks that `stack` replaces. */
   replacedBy(stack: string): readonly string[] {
     return this.replaced.get(stack) ?? [];
   }
@@ -110,8 +117,9 @@ export class HandOver {
 
   /** Returns true if Pulumi deploys `stack` only after it has removed the stack `removed`. */
   waitsForRemovalOf(stack: string, removed: string): boolean {
-    // A stack that is put back after a failed replacement is removed once more, and is its own successor.
     if (this.stacks.dependsOn(stack, removed)) return true;
+    // `stack` may be `removed` itself: a stack that is put back after a failed replacement is removed once more, and is
+    // its own successor.
     const successors = this.successors.get(removed) ?? [];
     return successors.some((successor) => successor === stack || this.stacks.dependsOn(stack, successor));
   }
@@ -126,8 +134,9 @@ export class HandOver {
       .names('stack')
       .some((failed) => failed === holder || this.stacks.dependsOn(holder, failed));
     if (isSkipped || !this.pending.has(holder)) return false;
-    for (let at: string | undefined = holder; at !== undefined; at = this.pending.get(at)) {
-      if (at === stack || this.waitsForRemovalOf(at, stack)) return false;
+    // Follows the chain of waits from `holder`. If it leads back to `stack`, the stacks would wait for each other.
+    for (let awaited: string | undefined = holder; awaited !== undefined; awaited = this.pending.get(awaited)) {
+      if (awaited === stack || this.waitsForRemovalOf(awaited, stack)) return false;
     }
     this.pending.set(stack, holder);
     return true;

@@ -1,4 +1,7 @@
-/** Provides imported resources with the inputs that their id does not contain. */
+/**
+ * Provides the inputs of a resource for `pulumi import`. An import only has the resource's id, so the other inputs,
+ * such as the logins, are read from the environment file, which arrives in the provider's configuration.
+ */
 import { type Connection } from '../../core/ssh/connection';
 import { type ImportSource, type ReadSource } from '../../core/state/import-source';
 import { type PropertyPath } from '../../core/state/values';

@@ -42,8 +42,12 @@ export function toCheckFailure({ path, message }: Problem): CheckFailure {
 /** Returns the change of a property as a whole; empty if old and new are equal. */
 export function valueDiff(path: string, old: unknown, wanted: unknown, more: Partial<PropertyChange> = {}): Changes {
   if (wanted !== UNKNOWN && isDeepStrictEqual(old ?? undefined, wanted ?? undefined)) return {};
-  const kind = old == null ? 'add' : wanted == null ? 'delete' : 'update';
-  return { [path]: { kind, ...more } };
+  return { [path]: { kind: kindOfChange(old, wanted), ...more } };
+}
+
+function kindOfChange(old: unknown, wanted: unknown): 'add' | 'delete' | 'update' {
+  if (old == null) return 'add';
+  return wanted == null ? 'delete' : 'update';
 }
 
 /** Returns the changes of an object or a list, with the path of each value that differs. */
@@ -58,7 +62,7 @@ export function deepDiff(path: string, old: unknown, wanted: unknown, more: Part
   return Object.assign({}, ...changes) as Changes;
 }
 
-/** Checks a connection. A pinned host key is required: the provider never trusts an unknown machine. */
+/** Checks a connection. It must name the machine's host key, as the provider never trusts an unknown machine. */
 export function connectionFailures(connection: WithUnknowns<Connection>, path: string): CheckFailure[] {
   if (connection === UNKNOWN) return [];
   const failures: CheckFailure[] = [];
@@ -92,7 +96,10 @@ export function sshAddressOf(connection: unknown): string | undefined {
   return JSON.stringify([connection.host, connection.port]);
 }
 
-/** Returns what identifies the machine of a connection. Boards from one image may have the same host key. */
+/**
+ * Returns what identifies the machine of a connection: its SSH address and its host key. The key alone isn't enough, as
+ * boards that were flashed from one image may have the same key.
+ */
 export function machineOf(connection: WithUnknowns<Connection>): unknown[] {
   return [sshAddressOf(connection), connection === UNKNOWN ? undefined : connection.hostKey];
 }
@@ -172,7 +179,7 @@ export function getResolved<Value>(value: Value): Resolved<Value> | undefined {
   return containsUnknown(value) ? undefined : (value as Resolved<Value>);
 }
 
-/** Checks limits. */
+/** Checks the time limits of a resource: each must have a known name, and be a number of seconds above 0. */
 export function limitFailures(limits: WithUnknowns<Partial<Limits> | undefined>, path = 'limits'): CheckFailure[] {
   if (limits === UNKNOWN || limits === undefined) return [];
   return Object.entries(limits).flatMap(([name, seconds]): CheckFailure[] => {
@@ -180,17 +187,20 @@ export function limitFailures(limits: WithUnknowns<Partial<Limits> | undefined>,
     if (!(name in DEFAULT_LIMITS)) {
       return [{ property, reason: `unknown limit; choose one of ${Object.keys(DEFAULT_LIMITS).join(', ')}` }];
     }
-    const good = (seconds as unknown) === UNKNOWN || (typeof seconds === 'number' && seconds > 0);
-    return good ? [] : [{ property, reason: 'must be a number of seconds above 0' }];
+    const isValid = (seconds as unknown) === UNKNOWN || (typeof seconds === 'number' && seconds > 0);
+    return isValid ? [] : [{ property, reason: 'must be a number of seconds above 0' }];
   });
 }
 
-/** Returns a value in which only texts can be unknown, with `[unknown]` for these; undefined if the whole value is unknown. */
+/**
+ * Replaces each unknown inside a value by the text `[unknown]`. Only for values whose unknowns stand for texts.
+ * @returns undefined if the whole value is unknown
+ */
 export function withUnknownTexts<Value>(value: Value): Resolved<Value> | undefined {
-  const filled = (part: unknown): unknown => {
-    if (part === UNKNOWN) return '[unknown]';
-    if (Array.isArray(part)) return part.map(filled);
-    return isRecord(part) ? mapValues(part, filled) : part;
+  const filled = (inner: unknown): unknown => {
+    if (inner === UNKNOWN) return '[unknown]';
+    if (Array.isArray(inner)) return inner.map(filled);
+    return isRecord(inner) ? mapValues(inner, filled) : inner;
   };
   return value === UNKNOWN ? undefined : (filled(value) as Resolved<Value>);
 }

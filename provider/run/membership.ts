@@ -1,10 +1,11 @@
 import { type ApiNode } from '../../core/docker/types';
 
 /**
- * The changes to a swarm's members in this run, by swarm id. The cluster and the nodes fill this part, and nodes read it.
+ * What the resources Cluster and Node tell each other in one run about machines that join or leave a swarm. Most of it
+ * is kept by swarm id. Both kinds of resource write here, and the nodes read.
  *
- * A replacement is recorded in `diff`, and a refusal in the cluster's `update`: both before Pulumi deletes the nodes
- * concerned. Joins are counted while they run.
+ * The replacement of a swarm is recorded in `diff`, and a refused change of its managers in the Cluster's `update`.
+ * Both come before Pulumi deletes the nodes concerned. Joins are counted while they run.
  */
 export class Membership {
   private readonly firstLists = new Map<string, Promise<ApiNode[]>>();
@@ -13,8 +14,9 @@ export class Membership {
   private readonly replaced = new Set<string>();
   private readonly activeByName = new Map<string, boolean>();
   /**
-   * The clusters that Pulumi has checked, but not compared or created since, by URN. If it turns to the nodes instead, it is
-   * about to delete the cluster for a replacement.
+   * The clusters that Pulumi has checked, but not compared or created since, by URN. If Pulumi compares the nodes while
+   * their cluster is still listed here, the user has forced the cluster's replacement
+   * (../resources/cluster/forced-replacement.ts).
    */
   readonly checkedClusters = new Map<string, { isProtected: boolean }>();
 
@@ -28,14 +30,17 @@ export class Membership {
     return this.activeByName;
   }
 
-  /** Returns the first node list of a swarm in this run. If another resource failed to read it, reads it again. */
+  /**
+   * Returns the node list of a swarm as it was first read in this run, so that not every Node has to read it. If
+   * another resource has failed to read it, reads it again.
+   */
   async firstList(clusterId: string, list: () => Promise<ApiNode[]>): Promise<ApiNode[]> {
     const first = this.firstLists.get(clusterId);
     if (first) return first.catch(list);
-    const own = list();
-    this.firstLists.set(clusterId, own);
-    own.catch(() => this.firstLists.delete(clusterId));
-    return own;
+    const reading = list();
+    this.firstLists.set(clusterId, reading);
+    reading.catch(() => this.firstLists.delete(clusterId));
+    return reading;
   }
 
   /** Counts a join while it runs. A failed join stays counted, as the engine may continue with it by itself. */

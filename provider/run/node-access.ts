@@ -1,4 +1,7 @@
-/** Connects to the machine of a node that a manager has listed. */
+/**
+ * Connects to the machine of a node that a manager has listed. The swarm only knows the node's advertise address, so
+ * the login is looked up by that address among the machines that the run knows.
+ */
 import { type ApiNode } from '../../core/docker/types';
 import { environmentOf } from '../../core/state/urn';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
@@ -18,7 +21,13 @@ export function machineOf(
   return connect(run.access, run.checked.nodesSoFar.get(addressOf(node)), context);
 }
 
-/** Also works before Pulumi has checked the nodes. A destroy, and a program without nodes, only reach the managers. */
+/**
+ * Returns the access to managers and nodes that a release and the guard for data need. It looks for a node's login
+ * among the checked Node resources, then among the machines of Preflight, then among the managers of `swarm`.
+ *
+ * So it also works before Pulumi has checked the nodes. A destroy, and a program without nodes, only reach the
+ * managers.
+ */
 export function dataAccess(
   { access, checked, environment }: RunParts<'access' | 'checked' | 'environment'>,
   swarm: SwarmTarget,
@@ -47,7 +56,7 @@ async function connect(
   context: OperationContext,
 ): Promise<ConnectedMachine | undefined> {
   if (!machine) return undefined;
-  // Other timeouts would need another login.
+  // A new login gets short timeouts. An existing login is used as it is, as other timeouts would need another login.
   const timeouts = access.isLoggedIn(machine) ? {} : SHORT_TIMEOUTS;
   return access.connect({ ...machine, connection: { ...machine.connection, ...timeouts } }, context);
 }

@@ -1,4 +1,8 @@
-/** The environments that this run promotes images from. Their states are read only when an image has to be taken. */
+/**
+ * Opens the "origins" of a run: the other environments that it takes built images from. For example, with
+ * `build.from: staging`, production gets the image that staging runs. An origin's state has the logins to its swarm. It
+ * is read at most once, and only when an image has to be taken.
+ */
 import { commandLine } from '../../core/command-line';
 import { firstLineOf } from '../../core/errors';
 import { type Connection } from '../../core/ssh/connection';
@@ -14,13 +18,13 @@ export class Origins {
 
   /**
    * @param urn of the resource that asks
-   * @param own a login of this environment, in case the other one has another passphrase
+   * @param ownLogin a login of this environment, in case the other one has another passphrase
    * @throws StepError
    */
-  async open(wanted: WantedPromotion, urn: string, own?: Connection): Promise<Origin> {
+  async open(wanted: WantedPromotion, urn: string, ownLogin?: Connection): Promise<Origin> {
     const { from } = wanted;
     const open = async (): Promise<Origin | undefined> => {
-      const stored = originIn(from, await this.state.readOther(from, urn), own);
+      const stored = originIn(from, await this.state.readOther(from, urn), ownLogin);
       return stored && new Origin(stored);
     };
     const opening = this.opened.get(from) ?? open();

@@ -1,4 +1,7 @@
-/** Checks who owns the swarm before the first change of a run, whichever resource makes that change. */
+/**
+ * Refuses a run on a swarm that belongs to another environment, as a label of the swarm tells. provider.ts wraps every
+ * resource in this check, so it comes before the first change of a run, whichever resource makes that change.
+ */
 import { type GuestMachine } from '../../core/settings/values';
 import { isOfEnvironment, ownerOf, typeOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
@@ -12,8 +15,9 @@ import { withLogins } from './inputs';
 import { type RunParts } from './run';
 
 /**
- * Wraps a resource, so that it leaves the machines of another environment's swarm alone. Preflight checks the owner itself, as
- * its machines may still be booting.
+ * Wraps a resource, so that it leaves the machines of another environment's swarm alone. Also tells the run's
+ * connections in whose name they work, which a provider only learns from a resource's URN. Preflight checks the owner
+ * itself, as its machines may still be booting.
  */
 export function withOwnerCheck(
   resource: AnyResource,
@@ -41,12 +45,21 @@ export function callerOf({ urn, agreements }: OperationContext): Caller {
   return { owner: ownerOf(urn), agreements };
 }
 
-/** True for a stack, or one of its timers, in a program that neither declares the swarm nor is its guest. */
+/**
+ * True for a stack, or one of its timers, in a program that neither declares the swarm nor is its guest. Such a stack
+ * gets a refusal of its own, which explains how to become a guest.
+ */
 function isStrayStack({ checked }: RunParts<'checked'>, { round }: PropertyMap, { urn }: OperationContext): boolean {
-  return /:(Stack|Scheduler)$/.test(typeOf(urn)) && !isOfEnvironment(urn) && round === undefined && !checked.isUpdate;
+  if (!/:(Stack|Scheduler)$/.test(typeOf(urn))) return false;
+  // A stack only has the input `round` if its `clusterId` comes from a Swarm of the same program.
+  const programHasSwarm = isOfEnvironment(urn) || round !== undefined || checked.isUpdate;
+  return !programHasSwarm;
 }
 
-/** @throws ForeignSwarm */
+/**
+ * Asks the managers for the swarm's owner, once for all resources of the run.
+ * @throws ForeignSwarm if the owner is another environment
+ */
 async function checkOnce(
   run: RunParts<'access' | 'firstContact'>,
   inputs: PropertyMap,
@@ -64,7 +77,11 @@ async function checkOnce(
   await (firstContact.ownerCheck ?? ask([inputs as unknown as MachineEndpoint]));
 }
 
-/** Returns the managers to ask before a change of a resource. A destroy checks no resource, so only the inputs of the deleted resource name the managers. */
+/**
+ * Returns the managers to ask before a change of a resource: those in its input `managers`, else the managers in its
+ * input `machines`, else those that Preflight was given. In a destroy, Pulumi doesn't check Preflight, so only the
+ * resource's own inputs can name managers.
+ */
 export function knownManagers(inputs: PropertyMap, firstContact: FirstSwarmContact): readonly MachineEndpoint[] {
   const { managers, machines } = withLogins(inputs as { managers?: ManagerEndpoint[]; machines?: GuestMachine[] });
   return managers ?? machines?.filter(({ role }) => role === 'manager') ?? firstContact.managers;

@@ -18,8 +18,9 @@ export class ProviderLogin {
   }
 
   /**
-   * Returns the state encoding of a resource's connections.
-   * @param inner encoding of its other properties. Default: none
+   * Returns an encoding that drops the provider's login from a resource's connections when they are stored, and adds it
+   * again, as a secret, when they are read.
+   * @param inner encoding of the resource's other properties. Default: none
    */
   stateEncoding(inner?: StateEncoding): StateEncoding {
     return {
@@ -29,9 +30,9 @@ export class ProviderLogin {
         ),
       decode: (encoded, secretPaths) => {
         const complete = withConnections(encoded, (connection, at) => {
-          const known = withLoginOf(connection, this.login);
-          for (const field of Object.keys(known)) if (!(field in connection)) secretPaths?.add(`${at}.${field}`);
-          return known;
+          const withLogin = withLoginOf(connection, this.login);
+          for (const field of Object.keys(withLogin)) if (!(field in connection)) secretPaths?.add(`${at}.${field}`);
+          return withLogin;
         });
         return inner?.decode(complete, secretPaths) ?? complete;
       },
@@ -40,8 +41,10 @@ export class ProviderLogin {
 }
 
 /**
- * Changes the connection of the machine. Of several machines only the first one changes, as the others refer to it. The
- * managers change if the resource belongs to no machine, with whose login they would be reached otherwise.
+ * Applies `change` to the connections that have a resource's login. Which those are depends on its properties:
+ * - `connection`, for a resource of one machine. Its managers use the same login, unless they have their own.
+ * - Otherwise the first of `machines`, as the other machines refer to the login of the first.
+ * - Otherwise, for a resource that belongs to no machine, all of its `managers`.
  */
 function withConnections(
   properties: PropertyMap,
@@ -63,7 +66,7 @@ function withConnections(
   return { ...properties, managers: managers.map((one, index) => changeOf(one, `managers[${index}]`)) };
 }
 
-/** Returns false on first contact, when there is no host key yet and nobody logs in. */
+/** True for a connection with a host key. One without a key only serves the first contact, in which nobody logs in. */
 function isLoggedInTo(connection: unknown): connection is PropertyMap & Record<'hostKey', Value> {
   return isRecord(connection) && connection.hostKey !== undefined;
 }

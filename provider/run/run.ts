@@ -1,6 +1,6 @@
 /**
- * What the resources of one run share, as Pulumi gives each resource only its own properties. Only `provider.ts` has the
- * whole run. Resources and functions name the parts that they need with {@link RunParts}.
+ * What the resources of one run share, as Pulumi gives each resource only its own properties. Only `provider.ts` has
+ * the whole run. Resources and functions name the fields that they need with {@link RunParts}.
  */
 import { type RestoredBackup } from '../../core/swarm/data/restore/restored';
 import { Access } from '../../operations/access/access';
@@ -50,7 +50,7 @@ export class Run {
   }
 }
 
-/** The named parts of the run. The environment is read-only here, as no resource but Preflight may fill it. */
+/** The named fields of the run. The environment is read-only here, as no resource but Preflight may fill it. */
 export type RunParts<Name extends keyof Run> = Pick<
   Omit<Run, 'environment'> & { readonly environment: ReadonlyEnvironment },
   Name

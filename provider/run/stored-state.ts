@@ -1,4 +1,7 @@
-/** Reads the state while Pulumi runs, for what it doesn’t tell a provider. */
+/**
+ * Lets the provider read the whole state during a run, by starting `pulumi stack export`. Pulumi itself only shows a
+ * provider one resource at a time. In this file, "stack" is Pulumi's word for an environment.
+ */
 import { execFile } from 'node:child_process';
 import { readlink } from 'node:fs/promises';
 import * as path from 'node:path';
@@ -9,13 +12,19 @@ import { type PropertyMap } from '../../core/state/values';
 
 /** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
 const EXPORT_MS = 120_000;
-/** A read can fail while Pulumi writes a checkpoint: in a folder, the attributes beside the state aren't replaced atomically. */
+/**
+ * Number of attempts. A read can fail while Pulumi writes a checkpoint: if the state is in a folder, the file of
+ * attributes beside it isn't replaced atomically.
+ */
 const ATTEMPTS = 5;
 
 /** A resource in an exported state, whose secrets are encrypted. */
 export type ExportedResource = StoredResource<PropertyMap>;
 
-/** Needs no lock, which the running command has, and the passphrase only for `withSecrets`. */
+/**
+ * Returns the resources in an environment's state. The export doesn't need the state's lock, which the running Pulumi
+ * has. It only needs the passphrase for `withSecrets`.
+ */
 export async function exportState(
   stack: string,
   signal: AbortSignal,
@@ -77,7 +86,7 @@ export class StoredState {
   }
 }
 
-/** False for the old half of a replacement. */
+/** False for a resource that is only still in the state because its replacement hasn't finished. */
 export function isCurrent(resource: ExportedResource): boolean {
   return !resource.delete && !resource.pendingReplacement;
 }

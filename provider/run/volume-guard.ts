@@ -1,4 +1,4 @@
-/** Keeps nodes in the swarm that have the only copy of a volume in use. */
+/** Refuses to let a node leave the swarm while it has the only copy of a volume that a service uses. */
 import { type Agreements } from '../../core/agreements';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
@@ -17,7 +17,8 @@ export interface Departure extends LeavingNodes {
 }
 
 /**
- * @returns the services that have to be held, so that they don't start on empty volumes
+ * Checks the volumes on the nodes that are about to leave.
+ * @returns the services that need a temporary pin, so that they don't start on empty volumes on other nodes
  * @throws StepError with the ways out if the only copy of a volume would leave, unless the user allows that
  */
 export function assertNoVolumeLeaves(

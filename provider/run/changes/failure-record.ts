@@ -1,6 +1,10 @@
 /**
- * Keeps the swarm's record of failures (core/swarm/releases/unfinished.ts) under plain `pulumi up`. The command keeps the
- * record of its own runs, as it also knows which resources were left out.
+ * Keeps the swarm's record of failures (core/swarm/releases/unfinished.ts) up to date under plain `pulumi up`, so that
+ * `status` can show them. provider.ts wraps every resource in this class: a change that fails is added to the record,
+ * and a change that succeeds removes the resource's earlier failure.
+ *
+ * In runs of the command, the class does nothing. The command keeps the record itself, as it also knows which resources
+ * were left out.
  */
 import { hasCode, messageOf, StepError } from '../../../core/errors';
 import { factsOf } from '../../../core/failure-facts';
@@ -20,12 +24,15 @@ import { withLogins } from '../inputs';
 import { type RunParts } from '../run';
 import { aroundChanges, type ResourceOperation } from './wrap';
 
-/** The resource may have failed because no manager answers, and its error shouldn't wait long. */
+/**
+ * Time limit for each access to the record. It is short, as the resource may have failed because no manager answers,
+ * and its error is only shown afterwards.
+ */
 const ASKING_SECONDS = 15;
 
 export class FailureRecord {
   private readonly mutex = new Mutex();
-  /** Read once, as no other run changes the record while this run has the lock. */
+  /** The record as this run has found it. It is read once, as no other run changes it while this run has the lock. */
   private earlier?: Promise<UnfinishedDeployment | undefined>;
 
   constructor(private readonly run: RunParts<'access' | 'checked' | 'firstContact'>) {}
@@ -36,18 +43,21 @@ export class FailureRecord {
         if (this.isInCharge(change)) await this.add(change, error instanceof IncompleteError ? error.cause : error);
         throw error;
       });
-      // If this fails, `status` still finds the repair in Pulumi's history.
+      // An error here is ignored: `status` still finds in Pulumi's history that the resource was repaired.
       if (this.isInCharge(change)) await this.forget(change).catch(() => undefined);
       return result;
     });
   }
 
+  /** True in a plain `pulumi up` that has the swarm's lock, and hasn't been cancelled. */
   private isInCharge({ context }: ResourceOperation): boolean {
     const { access, checked } = this.run;
-    return !process.env[NOTES_VARIABLE] && checked.isUpdate && access.lock.isHeld && !context.signal.aborted;
+    const isRunOfCommand = Boolean(process.env[NOTES_VARIABLE]);
+    return !isRunOfCommand && checked.isUpdate && access.lock.isHeld && !context.signal.aborted;
   }
 
   private async add(change: ResourceOperation, error: unknown): Promise<void> {
+    // Such a resource has only stopped waiting, because another resource has failed.
     if (hasCode(error, 'wait-abandoned')) return;
     const { urn, mask = (text: string): string => text } = change.context;
     const message = error instanceof StepError ? error.inLines : messageOf(error);
@@ -67,6 +77,7 @@ export class FailureRecord {
       await this.inSwarm(change, (access) => forgetFailure(access, urn));
   }
 
+  /** Runs `work` on the record, for one resource at a time, and without waiting for quorum. */
   private inSwarm<T>({ inputs, context }: ResourceOperation, work: (access: RecordAccess) => Promise<T>): Promise<T> {
     const { access, firstContact } = this.run;
     const { managers = firstContact.managers } = withLogins(inputs as { managers?: ManagerEndpoint[] });

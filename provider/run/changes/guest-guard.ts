@@ -1,6 +1,10 @@
 /**
- * Keeps the owner of a swarm and its guests from each other's stacks and host names (core/swarm/guests.ts). It reads the
- * holders once, before the first change of a run: they can't change while the run has the lock.
+ * Keeps the owner of a swarm and its guests from using each other's stacks and host names (core/swarm/guests.ts). Each
+ * such name has one "holder": the owner, or a guest. For example, a guest's run is refused if it declares the stack
+ * `shop` while the owner runs a stack of that name.
+ *
+ * provider.ts wraps every resource in this guard. The first change of a run reads the holders, and checks all that the
+ * run declares. The holders can't change afterwards, as the run has the swarm's lock.
  */
 import { type StackModel } from '../../../core/compose/model';
 import { hasCode } from '../../../core/errors';
@@ -25,25 +29,31 @@ export class GuestGuard {
 
   constructor(private readonly run: RunParts<'access' | 'checked' | 'failures' | 'firstContact' | 'guests'>) {}
 
-  /** Wraps a resource. It has to follow the lock. */
+  /** Wraps a resource. The wrapper that takes the swarm's lock has to run before this one. */
   wrap(resource: AnyResource): AnyResource {
     return aroundChanges(resource, async (change, work) => {
       const isAllowed = await this.admit(resource, change).catch((error: unknown) => {
         if (!hasCode(error, 'held')) throw error;
         this.run.failures.isRunEnding = true;
-        // The resource hasn't failed itself, so the command neither records it nor goes on without it.
+        // Counts as an abandoned wait: the resource hasn't failed itself, so the command neither records it as failed
+        // nor goes on without it.
         this.run.failures.record('wait', change.context.urn);
         throw error;
       });
-      // Only a deletion, which has no result, is left out.
+      // Only a deletion is ever skipped, and it has no result.
       return isAllowed ? work(change.context) : (undefined as never);
     });
   }
 
-  /** @returns false for the deletion of a stack, or of its timer, that somebody else holds by now @throws Failure (`held`) */
+  /**
+   * Checks one change of a resource against the holders.
+   * @returns false to skip the deletion of a stack, or of its timer, as the stack has another holder by now
+   * @throws Failure (`held`) if the run is refused
+   */
   private async admit({ token }: AnyResource, change: ResourceOperation): Promise<boolean> {
     const { inputs, context, isDeletion, changesMachines } = change;
-    // Without the lock, no manager has answered. The owner's run may be the one that forms or repairs the swarm.
+    // If the run doesn't have the lock, no manager has answered. A deletion then goes on unchecked, and so does any
+    // change of the owner, whose run may be the one that forms or repairs the swarm.
     const mayLackSwarm = this.run.guests.guestOf === undefined || isDeletion;
     if (!changesMachines || (mayLackSwarm && !this.run.access.lock.isHeld)) return true;
     const holders = await (this.holders ??= this.admitRun(change));
@@ -59,7 +69,10 @@ export class GuestGuard {
     return holder === undefined;
   }
 
-  /** Checks all that the run declares, and records a guest. */
+  /**
+   * Checks all stacks and host names that the run declares. Also refuses an owner's run that destroys the swarm of
+   * guests, or removes a setting that they need. In a guest's run, stores the guest's record in the swarm.
+   */
   private async admitRun({ inputs, context, isDeletion }: ResourceOperation): Promise<Holders> {
     const { access, checked, firstContact, guests } = this.run;
     const { agreements, signal, urn } = context;
@@ -69,8 +82,8 @@ export class GuestGuard {
     const isOwner = guests.guestOf === undefined;
     const owner = guests.guestOf ?? ownerName(ownerOf(urn));
     if (isOwner && records.length === 0) return new Holders(owner, [], []);
-    if (isOwner && isDeletion && !checked.isUpdate && !agreements.has('SWARM_ALLOW_SERVICE_LOSS'))
-      throw guestsRemain(records, agreements);
+    const isDestroy = isDeletion && !checked.isUpdate;
+    if (isOwner && isDestroy && !agreements.has('SWARM_ALLOW_SERVICE_LOSS')) throw guestsRemain(records, agreements);
 
     const holders = new Holders(owner, records, await onManager(({ api }) => api.services({}, { signal })));
     const { intent } = firstContact;
@@ -79,6 +92,7 @@ export class GuestGuard {
     const { declared } = guests;
     const wanted = declared ?? namesOf(firstContact.declaredStacks);
     const { takeFrom } = agreements;
+    // The user may agree to take names from another holder. That only counts if one of that holder's stacks moves here.
     const isMove = takeFrom !== undefined && holders.holdsAny(takeFrom, wanted.stacks);
     assertFree(wanted, holders, context, isMove ? takeFrom : undefined);
     if (declared) {
@@ -89,13 +103,17 @@ export class GuestGuard {
   }
 }
 
+/** Returns the names of these stacks, and the host names that the HTTPS stacks among them serve. */
 function namesOf(stacks: Readonly<Record<string, StackModel | undefined>>): HeldNames {
   const withRoutes = Object.entries(stacks).filter(([stack]) => isHttpsStack(stack));
   const sites = withRoutes.flatMap(([, model]) => servedNames(declaredLabels(model)));
   return { stacks: Object.keys(stacks), hostNames: sites.map(({ name }) => name) };
 }
 
-/** @param giver the holder whose names this run may take */
+/**
+ * Throws if one of the `wanted` names has another holder than this environment.
+ * @param giver a holder whose names this run may take
+ */
 function assertFree(wanted: HeldNames, holders: Holders, { urn, agreements }: OperationContext, giver?: string): void {
   const allowed = [ownerName(ownerOf(urn)), giver ?? []].flat();
   const conflicts = holders.conflicts(wanted, allowed);

@@ -1,4 +1,4 @@
-/** Wraps the creation, update and deletion of a resource. */
+/** Lets a guard, such as the swarm's lock, run around the creation, update and deletion of any resource. */
 import { type PropertyMap } from '../../../core/state/values';
 import { type AnyResource, type OperationContext } from '../../protocol/resource';
 
@@ -18,15 +18,21 @@ export interface ResourceOperation {
   changesMachines: boolean;
 }
 
+/** Gets a change before it is made. `work` makes the change, with the context that the wrapper gives it. */
 type Wrapper = <T>(change: ResourceOperation, work: (context: OperationContext) => Promise<T>) => Promise<T>;
 
+/**
+ * Returns the resource with `wrapper` around its `create`, `update` and `delete`. Its other methods stay as they are.
+ */
 export function aroundChanges(resource: AnyResource, wrapper: Wrapper): AnyResource {
   const applying = { isDeletion: false, changesMachines: !CHANGE_NOTHING.includes(resource.token) };
   const deleting = { isDeletion: true, changesMachines: !DELETE_NOTHING.includes(resource.token) };
   return Object.assign(Object.create(resource) as AnyResource, {
-    create: (inputs, context) => wrapper({ ...applying, inputs, context }, (own) => resource.create(inputs, own)),
+    create: (inputs, context) =>
+      wrapper({ ...applying, inputs, context }, (workContext) => resource.create(inputs, workContext)),
     update: (old, inputs, context) =>
-      wrapper({ ...applying, inputs, context }, (own) => resource.update(old, inputs, own)),
-    delete: (old, context) => wrapper({ ...deleting, inputs: old.inputs, context }, (own) => resource.delete(old, own)),
+      wrapper({ ...applying, inputs, context }, (workContext) => resource.update(old, inputs, workContext)),
+    delete: (old, context) =>
+      wrapper({ ...deleting, inputs: old.inputs, context }, (workContext) => resource.delete(old, workContext)),
   } satisfies Partial<AnyResource>);
 }

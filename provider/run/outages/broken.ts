@@ -1,4 +1,8 @@
-/** Skips a node whose machine answers but is broken, as unreachable.ts skips one that is off. */
+/**
+ * Skips a node whose machine answers over SSH but is broken, as unreachable.ts skips a machine that is off. While the
+ * resources Engine and Node try to bring a Down node back, this file examines the machine. A "final" fault is one with
+ * which the node won't become Ready however long the run waits.
+ */
 import { Failure, reportText, StepError } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import type { MachineEndpoint, ManagerEndpoint } from '../../../core/swarm/endpoints';
@@ -12,11 +16,12 @@ import { warnOfUnreachable } from './unreachable';
 
 type Machine = MachineEndpoint & { managers?: readonly ManagerEndpoint[] };
 
-/** Most nodes are back before they would be examined. */
+/** Pause before each examination. Most nodes are back before the first one. */
 const EXAMINE_EVERY_SECONDS = 4;
 
 /**
- * Tries to bring back a node that was down before the run. Gives up as soon as the machine shows a final fault.
+ * Runs `work`, which tries to bring back a node that was Down before the run. Aborts it as soon as the machine shows a
+ * final fault.
  * @param consequence what it means for the resource if the node stays down, for the warning
  * @returns undefined, after a warning, if the work has failed and the node is still Down
  */
@@ -40,13 +45,17 @@ export async function unlessBroken<T>(
     if (!fault && !(error instanceof StepError)) throw error;
     fault ??= await finalFault(run, machine, context);
     const failure = fault ? new Failure({ subject: name, cause: fault.cause, fix: fault.fix }) : (error as StepError);
-    if ((await run.downNodes.nodeOf(name, context, 0))?.Status.State !== 'down') throw failure;
+    const node = await run.downNodes.nodeOf(name, context, 0);
+    if (node?.Status.State !== 'down') throw failure;
     warnOfUnreachable(run, name, failure.message, consequence, context);
     return undefined;
   }
 }
 
-/** Returns the text for a machine on which Docker can't work; undefined for any other. */
+/**
+ * Returns why Docker can't work on a machine: its first fault that is final, or that has a step of `repair`. Undefined
+ * if it has no such fault.
+ */
 export async function brokenEngine(
   run: RunParts<'access' | 'downNodes'>,
   machine: MachineEndpoint,
@@ -56,7 +65,11 @@ export async function brokenEngine(
   return fault && reportText({ subject: machine.name, cause: fault.cause, fix: fault.fix });
 }
 
-/** Waits for a final fault. It has to be seen twice, as the work may just be ending it; a hang has lasted long enough. */
+/**
+ * Examines the machine again and again, until two examinations in a row find a final fault. One isn't enough, as the
+ * work may just be fixing the fault. The exception is a hang, whose repair is `restart`: it has lasted long enough when
+ * it is first found.
+ */
 async function lastingFault(
   run: RunParts<'access' | 'downNodes'>,
   machine: Machine,
@@ -66,7 +79,7 @@ async function lastingFault(
   for (;;) {
     await pause(EXAMINE_EVERY_SECONDS, context.signal);
     const fault = await finalFault(run, machine, context);
-    if (fault && (earlier ?? fault.step === 'restart')) return fault;
+    if (fault && (earlier !== undefined || fault.step === 'restart')) return fault;
     earlier = fault;
   }
 }
@@ -79,7 +92,7 @@ async function finalFault(
   return (await faultsOf(run, machine, context)).find(({ isFinal }) => isFinal);
 }
 
-/** Examines the managers too, to find out whether the machine reaches them. */
+/** Returns the faults of a machine. Examines the managers too, to find out whether the machine reaches them. */
 async function faultsOf(
   { access, downNodes }: RunParts<'access' | 'downNodes'>,
   { name, connection, managers = [] }: Machine,
@@ -87,12 +100,12 @@ async function faultsOf(
 ): Promise<Fault[]> {
   const entries = await downNodes.byMachine({ signal });
   const entry = entries.get(name.toLowerCase());
-  const own = { name, connection, address: entry ? addressOf(entry) : '', role: 'worker' };
-  const others = managers.filter((one) => one.name !== name).map((manager) => ({ ...manager, role: 'manager' }));
+  const examined = { name, connection, address: entry ? addressOf(entry) : '', role: 'worker' };
+  const otherManagers = managers.filter((one) => one.name !== name).map((manager) => ({ ...manager, role: 'manager' }));
   const logIn = (one: MachineEndpoint) => access.ssh(one, { signal, status: () => undefined, mayBeDown: true });
   const listed = Promise.resolve(entries.size > 0 ? [...entries.values()] : undefined);
   const examination = new Examination(
-    [own, ...others],
+    [examined, ...otherManagers],
     listed,
     { logIn, signal, environment: environmentOf(urn) },
     PATIENT,

@@ -1,4 +1,8 @@
-/** Spares the removal of a dead machine the waits for its login, and the advice to check it. */
+/**
+ * "Gives up" a dead machine that the user has taken out of the environment file. Its resources are then deleted without
+ * a login: none of them waits for the machine, or advises the user to check it. provider.ts calls {@link giveUpIfDown}
+ * before it deletes a resource of a machine.
+ */
 import { hasCode } from '../../../core/errors';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { type OperationContext } from '../../protocol/resource';
@@ -7,7 +11,10 @@ import { UNREACHABLE_CODES } from './unreachable';
 
 type GivingUp = RunParts<'environment' | 'failures'>;
 
-/** A node whose Docker is stopped is Down too. Its machine answers at once, and is cleaned up like any other. */
+/**
+ * Time for one short attempt to log in. A node is also Down if only its Docker is stopped. Such a machine answers at
+ * once, and is cleaned up like any other.
+ */
 const LOGIN_SECONDS = 2;
 
 /** Gives a machine up if it has left the environment, the swarm reports it as Down, and it doesn't answer. */
@@ -37,7 +44,9 @@ export function givenUpText(name: string): string {
   return `${name} doesn’t answer, and is removed without a login`;
 }
 
-/** False in a destroy, which doesn't know the machines. */
+/**
+ * True if the environment file no longer has the machine. False in a destroy, which doesn't know the file's machines.
+ */
 function hasLeft({ environment }: GivingUp, name: string): boolean {
   return environment.declaration?.machines.every((machine) => machine.name !== name) ?? false;
 }

@@ -1,4 +1,8 @@
-/** Lets a run continue despite lost managers or a harmful takeover, if the user has agreed. */
+/**
+ * Decides whether a run continues where it would normally stop. There are three cases: the machines are being deleted
+ * anyway; the user has agreed to go on without lost managers; or the user has agreed to change services and settings
+ * that the environment didn't create.
+ */
 import { type Agreements } from '../../../core/agreements';
 import { page } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
@@ -30,7 +34,8 @@ export function overrideHint(agreements: Agreements): string {
 }
 
 /**
- * Refuses harm to what was there before, unless the user accepts it.
+ * Refuses a run that would harm services or settings which the environment didn't create, as by dropping a node's
+ * label. If the user has agreed, only warns.
  * @param unchanged what the refusal leaves as it is, such as `nothing was changed`
  */
 export function assertHarmless(

@@ -10,7 +10,7 @@ type Context = Pick<OperationContext, 'signal'>;
 
 /** Checks whether the managers can be reached, and remembers the result for the rest of the run. */
 export class PowerCheck {
-  /** Why the login to a manager has failed, by its name and SSH address. */
+  /** The result of the login to each manager, by its name and SSH address: the code of its failure, if it has one. */
   private readonly answers = new Map<string, Promise<FailureCode | undefined>>();
 
   constructor(private readonly access: Pick<Access, 'ssh'>) {}
@@ -25,12 +25,12 @@ export class PowerCheck {
     return this.areFewerOn(Math.floor(managers.length / 2) + 1, managers, context);
   }
 
-  /** Returns true if each manager shows another host key. The first one that doesn't decides. */
+  /** Returns true if every manager shows another host key than expected. Returns false as soon as one doesn't. */
   async haveAllOtherKeys(managers: readonly MachineEndpoint[], context: Context): Promise<boolean> {
-    const others = managers.map(async (manager) => {
+    const attempts = managers.map(async (manager) => {
       if ((await this.failureOf(manager, context)) === 'host-key') throw new Error('it has another key');
     });
-    return Promise.any(others).then(
+    return Promise.any(attempts).then(
       () => false,
       () => true,
     );
@@ -47,12 +47,16 @@ export class PowerCheck {
     });
   }
 
-  /** Returns as soon as `needed` managers have answered, without waiting for the others. */
+  /** Returns true if fewer than `needed` managers are on. Once `needed` have answered, doesn't wait for the others. */
   private async areFewerOn(needed: number, managers: readonly MachineEndpoint[], context: Context): Promise<boolean> {
     if (managers.length === 0) return false;
     let on = 0;
+    // A promise is only fulfilled once `needed` managers are on, so `Promise.any` ends then, or when all have been
+    // tried.
     const counts = managers.map(async (manager) => {
-      if ((await this.isOff(manager, context)) || ++on < needed) throw new Error('not enough so far');
+      const isOff = await this.isOff(manager, context);
+      if (!isOff) on++;
+      if (isOff || on < needed) throw new Error('not enough so far');
     });
     await Promise.any(counts).catch(() => undefined);
     context.signal.throwIfAborted();

@@ -1,6 +1,7 @@
 /**
- * A machine that a refresh can't reach may come back as a new one, even with its old host key. So resources on it note
- * that they are unchecked, and the next update checks them.
+ * Makes the next update check the resources whose machine a refresh couldn't reach. Such a machine may come back
+ * reinstalled, even with its old host key. So the refresh sets the output `isUnchecked` on its resources, and `diff`
+ * reports that output as a change.
  */
 import { isConnectionFailure } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
@@ -30,8 +31,8 @@ export function isOnlyUnchecked({ changes }: Diff): boolean {
 }
 
 /**
- * Connects to a machine for a refresh. Returns undefined after any failure, which the machine's engine reports: a cloud
- * may even have given its last address to somebody else.
+ * Connects to a machine for a refresh. Returns undefined after any failure to connect, even for another host key, as a
+ * cloud may have given the machine's last address to somebody else. The machine's Engine resource reports the failure.
  */
 export async function connectForRefresh(
   { downNodes }: RunParts<'downNodes'>,

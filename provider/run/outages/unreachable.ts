@@ -6,7 +6,10 @@ import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../run';
 
-/** A machine that has just booted is still Down, and busy: with a load of 24 on one processor, a login took 10 s. */
+/**
+ * Time for the login to a Down node that a change needs. A machine that has just booted is still Down, and busy: with a
+ * load of 24 on one processor, a login took 10 s.
+ */
 const REQUIRED_LOGIN_SECONDS = 15;
 
 /** The failures for which a machine is skipped. A different host key or a refused login is always an error. */
