@@ -1,4 +1,10 @@
-/** Compares stacks: as property changes for the Pulumi engine, and as lines for the preview. */
+/**
+ * Compares a stack's stored state with its new inputs, for two readers: Pulumi gets changes by property path, and the
+ * user gets the lines of the preview.
+ *
+ * The "model" is the parsed compose file. The output `deployed` has the services as the last deployment has left them,
+ * and `observed` as the last refresh has found them. A difference between these two is drift.
+ */
 import { collapseBelow, diffStacks, diffTrees, type StackChange } from '../../../core/compose/diff';
 import {
   changeLines,
@@ -39,16 +45,19 @@ export function stackChanges(
 ): Record<PropertyPath, PropertyChange> {
   const { inputs, outputs } = old;
   const { model = UNKNOWN } = news;
-  const secret = secretPlaces(secretPaths);
+  const secretModelPaths = secretPlaces(secretPaths);
+  // Changes below a secret path are merged into one, as even the keys there are secret.
   const declared =
-    model === UNKNOWN ? [{ keys: [], kind: 'update' as const }] : collapseBelow(modelChanges(old, model), secret);
+    model === UNKNOWN
+      ? [{ keys: [], kind: 'update' as const }]
+      : collapseBelow(modelChanges(old, model), secretModelPaths);
   const drift = diffTrees(outputs.observed ?? outputs.deployed, outputs.deployed, (keys) => keys.length === 1);
   const propertiesOf = (property: string, changes: readonly { keys: readonly string[] }[], more: object) =>
     Object.fromEntries(
       changes.map(({ keys, ...change }) => [keys.reduce(childPath, property), { ...change, ...more }]),
     );
   return {
-    ...propertiesOf('model', declared.map(atPlaceInState), {}),
+    ...propertiesOf('model', declared.map(atStoredPath), {}),
     ...deepDiff('configs', inputs.configs, news.configs),
     ...deepDiff('secrets', inputs.secrets, news.secrets),
     ...deepDiff('registries', inputs.registries, news.registries),
@@ -64,10 +73,13 @@ export function modelChanges(old: ExistingStack, model: object): StackChange[] {
   return diffStacks(old.inputs.model ?? {}, model);
 }
 
-/** Returns a change at the path of the value in the state that contains it. */
-function atPlaceInState({ keys, kind }: Pick<StackChange, 'keys' | 'kind'>): Pick<StackChange, 'keys' | 'kind'> {
-  const place = placeInState(keys);
-  return place.length < keys.length ? { keys: place, kind: 'update' } : { keys, kind };
+/**
+ * Moves a change up to the value that the state stores in one piece. For example, any change of
+ * `services.web.ports.0.target` becomes an update of `services.web.ports`.
+ */
+function atStoredPath({ keys, kind }: Pick<StackChange, 'keys' | 'kind'>): Pick<StackChange, 'keys' | 'kind'> {
+  const storedPath = placeInState(keys);
+  return storedPath.length < keys.length ? { keys: storedPath, kind: 'update' } : { keys, kind };
 }
 
 const RETRY = 'retrying the last deployment, which failed or was interrupted; tasks that run its changes already stay';
@@ -83,21 +95,31 @@ export function describeStack(
 ): string[] {
   const { model = UNKNOWN } = news;
   if (model === UNKNOWN) return old ? ['compose file: [unknown]'] : [];
-  const secret = secretPlaces(secretPaths);
+  const secretModelPaths = secretPlaces(secretPaths);
   if (!old) {
-    const hasSecretNames = (section: string): boolean => secret.some((place) => startsWith([section], place));
-    const routes = secret.length === 0 ? newRouteLines(model.services) : [];
+    const hasSecretNames = (section: string): boolean =>
+      secretModelPaths.some((secretPath) => startsWith([section], secretPath));
+    const routes = secretModelPaths.length === 0 ? newRouteLines(model.services) : [];
     return limited([creationLine({ ...model }, hasSecretNames), ...routes].filter((line) => line !== undefined));
   }
   const { inputs, outputs } = old;
-  const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
-  const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
-  const changes = collapseBelow(modelChanges(old, model), secret);
+  const isSecret = (keys: readonly string[]): boolean =>
+    secretModelPaths.some((secretPath) => overlap(keys, secretPath));
+  const changeContext: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
+  const changes = collapseBelow(modelChanges(old, model), secretModelPaths);
   const hasFailed = hasFailedDeployment(outputs);
   const isProxies = isHttpsStack(outputs.name) && model.services !== UNKNOWN && ROUTES_SERVICE in model.services;
   const { rolledBackTo } = outputs;
-  // The state doesn't know which values of an earlier release were secret.
   const wholeServices = Object.keys(outputs.deployed).map((name) => ['services', name]);
+  const describeDrift = (): string[] => {
+    if (hasFailed || outputs.isLost) return [];
+    const deployed = inComposeFile(outputs.deployed, inputs);
+    const observed = inComposeFile(outputs.observed ?? outputs.deployed, inputs);
+    if (rolledBackTo === undefined) return driftLines(deployed, observed, changes, secretModelPaths, changedBy());
+    // All values of the services are hidden, as the state doesn't know which values of the earlier release were secret.
+    const hidden = [...secretModelPaths, ...wholeServices];
+    return driftLines(deployed, observed, changes, hidden, 'by the rollback, or later');
+  };
   const lines = [
     ...(rolledBackTo === undefined ? [] : [`is rolled back to release ${rolledBackTo}; up deploys what the files say`]),
     ...(hasFailed ? [RETRY] : []),
@@ -105,22 +127,14 @@ export function describeStack(
     ...(outputs.isRecordMissing ? ['the swarm has lost the record of its data: writing it again'] : []),
     ...databaseLoginLines(news, old),
     ...downtimeLines(news, old, changes, isSecret),
-    ...changeLines(isProxies ? routeChanges(changes) : changes, telling),
+    ...changeLines(isProxies ? routeChanges(changes) : changes, changeContext),
     ...upgradeLines(news, old, changes),
     ...(outputs.isLost || isOnNewSwarm(old, news)
       ? ['its swarm is gone; its services only start again where their data is']
       : []),
-    ...(hasFailed || outputs.isLost
-      ? []
-      : driftLines(
-          inComposeFile(outputs.deployed, inputs),
-          inComposeFile(outputs.observed ?? outputs.deployed, inputs),
-          changes,
-          rolledBackTo === undefined ? secret : [...secret, ...wholeServices],
-          rolledBackTo === undefined ? changedBy() : 'by the rollback, or later',
-        )),
-    ...contentLines('configs', inputs, news, telling),
-    ...contentLines('secrets', inputs, news, telling),
+    ...describeDrift(),
+    ...contentLines('configs', inputs, news, changeContext),
+    ...contentLines('secrets', inputs, news, changeContext),
     ...loginLines(inputs.registries, news.registries),
     ...rebalanceLines(old, news),
     // The proxies have no key `pull`.
@@ -131,7 +145,10 @@ export function describeStack(
   return limited([...new Set(lines)]);
 }
 
-/** Returns the changes of a generated stack that a user cares about. A route that is gone may return under an unknown name. */
+/**
+ * Returns the changes of an HTTPS stack without those that only follow from its routes. If any host name is still
+ * unknown, a removed route is shown as changing to `[unknown]`, as it may return under that name.
+ */
 function routeChanges(all: readonly StackChange[]): StackChange[] {
   const changes = all.filter((change) => !followsFromRoutes(change));
   if (!changes.some(({ keys }) => keys.some(hasStandIn))) return changes;
@@ -145,15 +162,18 @@ function routeChanges(all: readonly StackChange[]): StackChange[] {
  * Returns the current services and networks in the structure of the compose file, with its network names. Services that
  * have the label of the stack but can't belong to it are kept at the top level.
  */
-function inComposeFile(seen: Readonly<Record<string, Fingerprint>>, { name: stack, model }: StackInputs): object {
+function inComposeFile(
+  fingerprints: Readonly<Record<string, Fingerprint>>,
+  { name: stack, model }: StackInputs,
+): object {
   const networks = Object.entries(model?.networks ?? {});
   const keys = new Map(networks.map(([key, network]) => [networkName(stack, key, network), key]));
   const keyOf = (network: string): string => keys.get(network) ?? network;
   const file: Record<string, Record<string, unknown>> = { services: {}, networks: {} };
-  for (const [name, print] of Object.entries(seen)) {
-    const { networks: on, ...rest } = print;
-    const joined = Object.entries(on ?? {}).map(([network, aliases]) => [keyOf(network), aliases]);
-    const service = { ...rest, ...(on !== undefined && { networks: Object.fromEntries(joined) as object }) };
+  for (const [name, print] of Object.entries(fingerprints)) {
+    const { networks: attached, ...rest } = print;
+    const joined = Object.entries(attached ?? {}).map(([network, aliases]) => [keyOf(network), aliases]);
+    const service = { ...rest, ...(attached !== undefined && { networks: Object.fromEntries(joined) as object }) };
     const network = networkOf(name);
     if (network !== undefined) Object.assign(file.networks ?? {}, { [keyOf(network)]: print });
     else if (isForeignKey(name)) file[name] = service;
@@ -167,7 +187,7 @@ function contentLines(
   section: 'configs' | 'secrets',
   old: Pick<StackInputs, 'configs' | 'secrets'>,
   news: Pick<PreviewInputs<StackInputs>, 'configs' | 'secrets'>,
-  telling: ChangeContext,
+  changeContext: ChangeContext,
 ): string[] {
   const before = old[section] ?? {};
   const after = news[section] ?? {};
@@ -175,7 +195,7 @@ function contentLines(
   return Object.keys(before)
     .filter((key) => Object.hasOwn(after, key) && before[key] !== after[key])
     .sort()
-    .map((key) => contentLine(section, key, after[key] !== UNKNOWN, telling));
+    .map((key) => contentLine(section, key, after[key] !== UNKNOWN, changeContext));
 }
 
 function loginLines(before: StackInputs['registries'], after: PreviewInputs<StackInputs>['registries']): string[] {
@@ -188,7 +208,10 @@ function loginLines(before: StackInputs['registries'], after: PreviewInputs<Stac
   return [...hosts].map(([host, kind]) => `registries.${host}: ${descriptions[kind]}`);
 }
 
-/** Compares `stableHostnames`. Only `false` needs a deployment, as default host names wait for new tasks. */
+/**
+ * Returns a change only if `stableHostnames` becomes `false`. Other values need no deployment, as a service only gets
+ * the default host name when its tasks are replaced anyway.
+ */
 export function hostnameChanges(old: ExistingStack, news: PreviewInputs<StackInputs>): Diff['changes'] {
   if (hostnameLines(old, news).length === 0) return {};
   return { stableHostnames: { kind: old.inputs.stableHostnames === undefined ? 'add' : 'update' } };
@@ -202,7 +225,8 @@ function hostnameLines({ inputs }: ExistingStack, { stableHostnames }: PreviewIn
 /** Compares the policies of a stack's volumes. */
 export function volumeChanges(old: ExistingStack, news: PreviewInputs<StackInputs>): Diff['changes'] {
   if (volumeLines(old, news).length === 0) return {};
-  return { volumes: { kind: old.inputs.volumes ? (news.volumes ? 'update' : 'delete') : 'add' } };
+  if (!old.inputs.volumes) return { volumes: { kind: 'add' } };
+  return { volumes: { kind: news.volumes ? 'update' : 'delete' } };
 }
 
 /**
@@ -220,8 +244,8 @@ function volumeLines(stack: ExistingStack, news: PreviewInputs<StackInputs>): st
       return before === after ? [] : [`services.${key}.volumes: ${before} => ${after} (restarts no task)`];
     }),
   );
-  const hasOthers = changesOtherPolicies(stack, { volumes: wanted, mounts });
-  return [...declared, ...(hasOthers ? ['the setting of a folder or an image’s volume changes'] : [])];
+  const changesFolderOrImageVolume = changesOtherPolicies(stack, { volumes: wanted, mounts });
+  return [...declared, ...(changesFolderOrImageVolume ? ['the setting of a folder or an image’s volume changes'] : [])];
 }
 
 /** True for the stack of a guest whose owner has restored the swarm. The stack keeps its record of data. */

@@ -18,7 +18,8 @@ import { type OperationContext } from '../../protocol/resource';
 import { machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 
-interface Past {
+/** What a stack had before its deployment or removal. */
+interface StackBefore {
   stack: string;
   /** The releases that are no longer kept. */
   dropped: readonly Release[];
@@ -30,15 +31,15 @@ interface Past {
 
 /** Removes the stack's old images and containers. A failure is only a warning, as the stack's change has succeeded. */
 export async function cleanUpNodes(
-  { stack, dropped, tasks, policies }: Past,
+  { stack, dropped, tasks, policies }: StackBefore,
   run: RunParts<'access' | 'checked' | 'images'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<void> {
   const { signal } = context;
-  const warnOf = (place: string) => (error: unknown) => {
+  const warnOf = (where: string) => (error: unknown) => {
     signal.throwIfAborted();
-    context.warn(`could not remove old images and containers from ${place}: ${firstLineOf(error)}`);
+    context.warn(`could not remove old images and containers from ${where}: ${firstLineOf(error)}`);
   };
   const cleanUp = async (): Promise<void> => {
     const [services, records, nodes] = await onManager(({ api }) =>
@@ -56,12 +57,14 @@ export async function cleanUpNodes(
       scheduled: services.flatMap(({ Spec }) => (isScheduled(Spec) ? [Spec.Name] : [])),
     };
     await removeOutdatedImageLabels(onManager, nodes, [...use.needed, ...use.built], context);
-    // Logs in to all nodes only if any node may have an old image: in a large swarm, a small stack runs on few nodes.
-    const isAnywhere =
+    // Usually only the nodes that had a task of the stack are cleaned, which saves many logins in a large swarm. All
+    // nodes are cleaned if any of them may have an old image: one of a dropped release, or one that was built on the
+    // nodes.
+    const mayBeOnAnyNode =
       use.former.some((image) => !use.needed.includes(image)) ||
       tasks.some(({ Spec }) => isBuiltOnNodes(imageOf({ TaskTemplate: Spec })));
     const concerned = nodes.filter(
-      (node) => isReady(node) && (isAnywhere || tasks.some(({ NodeID }) => NodeID === node.ID)),
+      (node) => isReady(node) && (mayBeOnAnyNode || tasks.some(({ NodeID }) => NodeID === node.ID)),
     );
     const isDisposable = ({ service, path }: UnnamedVolume): boolean =>
       services.some(
@@ -89,7 +92,8 @@ async function removeUnusedOn(
   const { api } = machine;
   const [images, containers] = await Promise.all([api.images({}, { signal }), api.allContainers({}, { signal })]);
   const unused = unusedOn({ images, containers }, use);
-  // Unnamed volumes go with their container, so a container stays while it has files that its service has written.
+  // A container stays if its service has written files to one of its unnamed volumes, unless that volume is disposable.
+  // Removing the container would delete the volume.
   const written = await writtenVolumes(
     machine,
     containers.filter(({ Id }) => unused.containers.includes(Id)),

@@ -9,6 +9,7 @@ import { parseDocument } from 'yaml';
 const GIT_MS = 5000;
 const LONGEST_SUBJECT = 60;
 
+/** Matches a line of `git status --porcelain` for a modified environment file, and captures the file's path. */
 const CHANGED_ENVIRONMENT = /^[ M]{1,2} ((?:[^"]*\/)?Pulumi\.[^/]+\.yaml)$/;
 
 /**
@@ -27,6 +28,7 @@ export async function commitOf(file: string): Promise<string | undefined> {
       git('rev-parse', '--show-toplevel'),
       git('status', '--porcelain', '--untracked-files=no'),
     ]);
+    // Every changed file is an edit, except an environment file to which Pulumi has only added its salt.
     const edits = changes
       .split('\n')
       .filter(Boolean)
@@ -45,7 +47,10 @@ export async function commitOf(file: string): Promise<string | undefined> {
   }
 }
 
-/** Pulumi adds a salt to the file of a new environment, and formats the rest in its own way. */
+/**
+ * True if two versions of an environment file differ in more than `encryptionsalt` and their formatting. Pulumi adds
+ * that key to the file of a new environment, and formats the rest in its own way.
+ */
 function differBeyondSalt(...texts: [string, string]): boolean {
   const [committed, current] = texts.map((text) => ({ ...(parseDocument(text).toJS() as object), encryptionsalt: '' }));
   return !isDeepStrictEqual(committed, current);

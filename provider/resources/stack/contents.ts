@@ -4,7 +4,12 @@ import { contentsWithProblems } from '../../../core/compose/objects/sizes';
 import type { CheckFailure } from '../../protocol/resource';
 import type { ParsedStackInputs } from './state/parse';
 
-/** @param contents may have unknown values in a preview */
+/**
+ * Returns a failure for each config or secret of the compose file whose content is missing or invalid.
+ * @param complete the parsed compose file, with placeholders for values that a preview doesn't know. A content isn't
+ * reported as missing while its entry is unknown
+ * @param contents may have unknown values in a preview
+ */
 export function contentFailures(
   file: string,
   complete: NonNullable<ParsedStackInputs['complete']>,

@@ -1,4 +1,7 @@
-/** Turns a stack's inputs into a deployment, and its result into the outputs, also after a failure. */
+/**
+ * The work of the resource Stack in `create` and `update`. It runs the guards for renames and against conflicts with
+ * other stacks, deploys the stack (deploy.ts), and returns the outputs for the state, also after a failure.
+ */
 import { hasCode } from '../../../core/errors';
 import type { DataRecord } from '../../../core/swarm/data/record';
 import { changedTriggers } from '../../../core/swarm/releases/rebalance';
@@ -68,12 +71,15 @@ export async function converge(
     nameKey,
   };
   const stored = storedRecord(inputs, old, deleted);
-  const lost = await renames.lostVolumes(inputs, [...new Set(run.handOver.replacedBy(name))], context);
-  let data: DataRecord = { ...stored, entries: [...stored.entries, ...lost] };
+  const entriesOfLostSwarm = await renames.lostVolumes(inputs, [...new Set(run.handOver.replacedBy(name))], context);
+  // The release replaces this record through `onRecord`, even if it fails afterwards.
+  let data: DataRecord = { ...stored, entries: [...stored.entries, ...entriesOfLostSwarm] };
   const limitSeconds = inputs.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
   const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
   const target = { run, swarm: inputs };
   const { root } = parseResolved(inputs);
+  // Two kinds of services of other stacks have to make way for this stack: undeclared ones that write to its volumes,
+  // and those that have one of its claimed ports or volumes.
   const writers = await renames.beforeDeployment(inputs, old?.inputs, context);
   const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
   const replaced = await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context).catch(
@@ -94,6 +100,7 @@ export async function converge(
         data,
         onRecord: (record) => (data = record),
         onTouched: async (touched) => {
+          // The lines of a retry are shown only now, when it is known which changes the failed run has already applied.
           if (old && hasFailedDeployment(old.outputs))
             await context.describe?.(appliedInputs(old.inputs, inputs, touched));
         },
@@ -117,19 +124,23 @@ export async function converge(
     return { ...outputs, deployed, rebalanced: triggers, data: JSON.stringify(data.entries) };
   } catch (error) {
     run.failures.recordContained(context.urn, error);
+    // A refusal has changed nothing, so the old state stays as it is.
     if (old && hasCode(error, 'refused')) throw error;
     const failing = error instanceof ServicesFailed ? error.services : [];
-    // The image that was to fix an earlier failure has been taken back too.
+    // Services that have failed in earlier runs stay listed, so that their tags are looked up again (tags.ts). A newer
+    // image that was to fix them has been rolled back with this release.
     const earlier = old?.outputs.failedServices ?? [];
     const failed = new Set([...earlier, ...failing.map((service) => nameInStack(name, { Name: service.name }))]);
     const unfinished = {
+      // An empty `deployed` marks the deployment as failed, so that the next run repeats it.
       deployed: {},
       data: JSON.stringify(data.entries),
       rebalanced: old ? appliedTriggers(old) : triggers,
       ...(failed.size > 0 && { failedServices: [...failed] }),
       ...(old && isPullAsked(old, inputs) && { isPullPending: true }),
     };
-    // This resource keeps what is already running, so that the next run updates it and a delete removes it.
+    // Pulumi stores the outputs of an IncompleteError. So the services that already run have a resource, which the next
+    // run updates, and a delete removes.
     throw new IncompleteError(name, { ...outputs, ...unfinished }, error as Error);
   }
 }

@@ -1,4 +1,7 @@
-/** Says in a preview that an existing database ignores a changed password. */
+/**
+ * Says in a preview that an existing database ignores a changed user or password. Images such as `postgres` only read
+ * `POSTGRES_PASSWORD` when they set up an empty volume.
+ */
 import type { ServiceModel, StackModel } from '../../../core/compose/model';
 import { ownValue } from '../../../core/records';
 import { isSetUpByEntrypoint } from '../../../core/swarm/data/paths';
@@ -34,12 +37,14 @@ export function databaseLoginLines(
   return lines;
 }
 
+/** True if the stack's record of data shows the service with a database folder that its image sets up. */
 function isDatabase(service: string, { name, data }: StackOutputs): boolean {
   return (JSON.parse(data) as DataEntry[]).some(
     (entry) => entry.service === `${name}_${service}` && entry.isOfImage && isSetUpByEntrypoint(entry.path),
   );
 }
 
+/** Returns where a service may get a login from: its variables, and its configs and secrets by their target paths. */
 function settingsOf(
   service: ServiceModel,
   model: StackModel,

@@ -1,4 +1,9 @@
-/** Deploys a stack and waits until its services run. */
+/**
+ * Takes a stack through the steps of a release, under the swarm's lock, and records the result.
+ *
+ * A stack may keep "interim" ports and services that it no longer declares, until the HTTPS proxies serve the sites
+ * that replace them (hand-over/interim.ts). So the deployment of an HTTPS stack ends by removing them.
+ */
 import { diffStacks, isKept } from '../../../core/compose/diff';
 import type { ServiceSpec } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
@@ -53,13 +58,13 @@ export async function deploy(
     return record(deployment, request, passed, run, access, context);
   });
   if (isHttpsStack(deployment.name)) {
-    const isDue = (spec: ServiceSpec): boolean => {
+    const canEndNow = (spec: ServiceSpec): boolean => {
       const stack = stackOf(spec) ?? '';
       if (run.firstContact.isOfOtherApplication(stack, deployment.name)) return false;
-      // The ports of a stack that is changing now end with their claims.
+      // A stack that is changing now keeps its interim ports, until Pulumi deletes their Claim resources.
       return isInterimService(spec) || !run.handOver.isChanging(stack);
     };
-    await new Interims(run, access, context).end(isDue);
+    await new Interims(run, access, context).end(canEndNow);
   }
   return deployed;
 }
@@ -113,8 +118,9 @@ async function record(
 }
 
 /**
- * Comes after the deployment, so that other changes get through, such as a constraint that a restore needs.
- * @throws StepError if a service waits for a node that has left the swarm
+ * Fails the deployment if a service is pinned to a node that has left the swarm. This check comes last, so that the
+ * other changes get through, such as a constraint that a restore needs.
+ * @throws StepError
  */
 function assertNoneLost(stack: string, { pins }: Passed, environment: string): void {
   const lost = pins.filter(hasNodeLeft);
@@ -128,11 +134,11 @@ function assertNoneLost(stack: string, { pins }: Passed, environment: string): v
   });
 }
 
-/** Warns about changes of objects that swarm can't change. */
+/** Warns about changed settings of existing networks and volumes, which swarm can't apply. */
 function warnAboutUnchangeable({ previous, model }: Deployment, context: OperationContext): void {
   const changes = previous ? diffStacks(previous, model) : [];
   const warnings = changes.filter(isKept).map(({ keys }) =>
-    // A volume outlasts its stack.
+    // Removing the stack is no fix for a volume, as a volume outlasts its stack.
     keys[0] === 'volumes'
       ? `${keys.slice(0, 3).join('.')} is not applied: a volume that exists keeps its settings. Give the volume another name, and copy its files there`
       : `${keys.join('.')} is not applied: swarm can’t change it. Give it another name, or remove the stack first`,

@@ -1,4 +1,11 @@
-/** Checks the whole swarm before a deployment, and refuses a stack that can't work. */
+/**
+ * Checks a stack against the whole swarm before its deployment, and refuses a stack that can't work, as when its port
+ * is taken. Pulumi updates stacks at the same time, so the check waits if another stack of this run may still give up
+ * that port, volume or network.
+ *
+ * "Interim" ports and services are no longer declared, and only stay until the HTTPS proxies replace them
+ * (hand-over/interim.ts).
+ */
 import type { StackModel } from '../../../core/compose/model';
 import type { Cursor } from '../../../core/compose/yaml/cursor';
 import { formatProblem } from '../../../core/compose/yaml/source';
@@ -42,7 +49,7 @@ interface Target {
 }
 
 /**
- * @returns the names of other stacks' services that make way for this stack
+ * @returns the names of other stacks' services that have left the program, and that the release has to remove
  * @throws StepError with all causes
  */
 export async function assertDeployable(
@@ -59,29 +66,35 @@ export async function assertDeployable(
   };
   const work = { subject: `stack ${name}`, step: 'deploying it', outcome: 'nothing was changed' };
   const volumes = volumesIn(outlineOf(name, model));
-  const isStarted = ({ Spec }: ApiService): boolean =>
+  // True for the stack's own services, and for any service that mounts one of its volumes. A move or restore of a
+  // volume may have stopped such a service, which refuses the deployment.
+  const isAffected = ({ Spec }: ApiService): boolean =>
     Object.hasOwn(model.services, nameInStack(name, Spec)) || volumes.some((volume) => mounts(Spec, volume));
   const predecessors = new Predecessors({ ...swarm, name }, run, context);
-  // The release takes interim ports, but not from under another release, nor from another holder.
-  const isSettled = ({ Spec }: ApiService): boolean =>
+  // True for a service from which the release may take ports and volumes: it belongs to this environment and not to
+  // another guest or the owner, and no other release is changing its stack.
+  const mayTakeFrom = ({ Spec }: ApiService): boolean =>
     guestOf(Spec) === run.access.guest && !run.handOver.isChanging(stackOf(Spec) ?? '');
   let leaving: ApiService[] = [];
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
     const contents = await run.access.onManager(swarm, context, (manager) => readContents(manager, context));
     warnAboutDownNodes(run, contents.nodes, context);
     assertFiltered(name, loopbackPorts, contents.nodes, run);
-    for (const { Spec } of contents.services.filter(isStarted))
+    for (const { Spec } of contents.services.filter(isAffected))
       assertNotStopped(Spec, environmentOf(context.urn), work);
-    leaving = await predecessors.among(contents.services.filter(isSettled));
+    leaving = await predecessors.among(contents.services.filter(mayTakeFrom));
+    // The swarm as it will be once the release has removed the leaving services, and freed the interim ports.
     const services = contents.services
       .filter((service) => !leaving.includes(service))
-      .map((service) => (isSettled(service) ? withDeclaredPorts(service) : service));
-    const found = refusalsOf(model, name, { ...contents, services });
-    const passing = found.find(({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name));
-    if (found.length === 0 && cutsOffSite(leaving, contents.services)) await goLast(name, run, context);
-    if (!passing) return { done: found };
+      .map((service) => (mayTakeFrom(service) ? withDeclaredPorts(service) : service));
+    const conflicts = refusalsOf(model, name, { ...contents, services });
+    const conflictToWaitFor = conflicts.find(
+      ({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name),
+    );
+    if (conflicts.length === 0 && cutsOffSite(leaving, contents.services)) await goLast(name, run, context);
+    if (!conflictToWaitFor) return { done: conflicts };
     run.failures.abandonWaitIfEnding(wait, context);
-    return { pending: passing.message };
+    return { pending: conflictToWaitFor.message };
   });
   if (refusals.length === 0) return leaving.map(({ Spec }) => Spec.Name);
   throw new StepError({

@@ -9,6 +9,10 @@ import { hasFailedDeployment, type StackInputs, type StackOutputs } from './stat
 import { withReplicaDrift } from './state/replicas';
 import { pullChanges } from './tags';
 
+/**
+ * Returns the changes by property path. Another name or swarm replaces the stack. The exception is a stack whose swarm
+ * is gone or was restored: it is updated, so that it keeps its record of data.
+ */
 export function ownChanges(
   old: Existing<StackInputs, StackOutputs>,
   news: PreviewInputs<StackInputs>,
@@ -20,7 +24,8 @@ export function ownChanges(
     }),
     ...valueDiff('guest', old.inputs.guest, news.guest),
     ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
-    // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
+    // `claims` becomes unknown when Pulumi replaces one of the stack's Claim resources, as another stack takes over
+    // what it stands for. Pulumi then asks whether this stack has to be deleted first, and `replace` says yes.
     ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
     ...withReplicaDrift(stackChanges(old, news, secretPaths), old.inputs.replicas, getResolved(news.replicas)),
     ...rebalanceChanges(old, news),
@@ -28,6 +33,7 @@ export function ownChanges(
     ...volumeChanges(old, news),
     ...hostnameChanges(old, news),
     ...uncheckedDiff(old.outputs),
+    // A stack that was rolled back is deployed again from its files.
     ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
     // A failed deployment is repeated even without any change.
     ...(hasFailedDeployment(old.outputs) && { deployed: { kind: 'update', input: false } as const }),

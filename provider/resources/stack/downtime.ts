@@ -1,4 +1,7 @@
-/** Says in a preview which sites a change will pause, and what becomes of a slow upgrade. */
+/**
+ * Says in a preview which sites a change will pause, and what happens if a service with data gets a new image and isn't
+ * ready in time. For example: `pauses https://shop.example.org: web stops before its new task starts`.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { StackChange } from '../../../core/compose/diff';
 import { uses } from '../../../core/compose/diff/describe';
@@ -50,7 +53,8 @@ export function downtimeLines(
   const replaced = new Set(
     changes.flatMap(({ keys: [, name], effect }) => (effect === 'replacesService' ? [name] : [])),
   );
-  const whyStopped = (name: string, service: ServiceModel): string | undefined => {
+  // For a service that would normally get a rolling update: returns why all its tasks stop at once, if they do.
+  const whyAllTasksStop = (name: string, service: ServiceModel): string | undefined => {
     if (!restarted.has(name) || replaced.has(name)) return undefined;
     const allStop = `all tasks of ${name} stop before a new one starts`;
     if (changesMeshPorts(ownValue(old.inputs.model?.services ?? {}, name), service) && !isAwayDuringUpdate(service))
@@ -58,11 +62,12 @@ export function downtimeLines(
     if (isSecret(['services', name, 'stop_grace_period']) || !losesRollingUpdate(service, model)) return undefined;
     return `${allStop}, as it has data on its nodes and a stop_grace_period over ${LONGEST_SAFE_GRACE_SECONDS} s`;
   };
+  // Returns why a service has no running task for a while; undefined if it always has one.
   const whyAway = (name: string): string | undefined => {
     const service = ownValue(model.services, name);
     if (!service || !restarted.has(name) || service.deploy.mode.endsWith('-job')) return undefined;
     if (replaced.has(name)) return `${name} is deleted and created again`;
-    if (!isAwayDuringUpdate(service)) return whyStopped(name, service);
+    if (!isAwayDuringUpdate(service)) return whyAllTasksStop(name, service);
     const reason = reasonToStopFirst(service, model);
     return `${name} stops before its new task starts${reason === undefined ? '' : `, as ${reason}`}`;
   };
@@ -70,7 +75,7 @@ export function downtimeLines(
     const urls = ownValue(sites, name);
     const servesUsers = Boolean(urls) || (startFirst && hasMeshPort(service));
     // Even without a site, says if all tasks stop at once: users expect a rolling update of a service with several tasks.
-    if (!servesUsers) return whyStopped(name, service);
+    if (!servesUsers) return whyAllTasksStop(name, service);
     if (isSecret(['services', name, 'depends_on'])) return undefined;
     const subject = urls?.join(', ') ?? `the port of ${name}`;
     const away = whyAway(name);
@@ -80,7 +85,8 @@ export function downtimeLines(
     }
     const needed = [...neededBy(name, model)].map(whyAway).filter((reason) => reason !== undefined);
     if (needed.length > 0) return `may pause ${subject}: ${needed.join('; ')}`;
-    // The proxies repeat a refused connection; the routing mesh doesn't.
+    // Without a health check, a new task gets connections before it listens. That only matters for a port: the proxies
+    // repeat a refused connection, but the routing mesh doesn't.
     const mayRefuse = !urls && restarted.has(name) && !hasHealthcheck(service) && service.deploy.replicas !== 0;
     if (!mayRefuse) return undefined;
     return `may pause ${subject} until its new server listens: ${name} has no healthcheck in the file`;
@@ -90,7 +96,10 @@ export function downtimeLines(
     .filter((line) => line !== undefined);
 }
 
-/** Returns a line for each service with data whose image changes. The base of a built image is only known later. */
+/**
+ * Returns a line for each service with data whose image changes, which says whether a slow start is rolled back. For a
+ * built image, the rule only applies if its base image changes, which a preview doesn't know.
+ */
 export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, changes: readonly StackChange[]): string[] {
   const model = knownModel(news, old);
   if (!model || isHttpsStack(old.outputs.name)) return [];
@@ -100,22 +109,27 @@ export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, chan
     const isPulled = isPullAsked(old, news) && !isBuiltOnNodes(service.image);
     const hasData = storageIn(old.outputs.name, model, service).length > 0 || isRecorded(name, old.outputs);
     if (!(isChanged || isPulled) || !hasData || service.deploy.mode.endsWith('-job')) continue;
-    const wish = wishToGoBack(service, model, getResolved(news.startFirst) === true);
+    const rollbackSetting = wishToGoBack(service, model, getResolved(news.startFirst) === true);
     const slow = isBuiltOnNodes(service.image)
       ? 'gets another base image and isn’t ready in time'
       : 'isn’t ready in time';
-    const result = wish ? `it goes back, as it has ${wish}` : 'it keeps running, as it may be converting its data';
+    const result = rollbackSetting
+      ? `it goes back, as it has ${rollbackSetting}`
+      : 'it keeps running, as it may be converting its data';
     lines.push(`if ${name} ${slow}, ${result}`);
   }
   return lines;
 }
 
-/** The record also has the data in the `VOLUME`s of an image. */
+/** True if the stack's record of data has the service. Unlike the compose file, it includes the `VOLUME`s of images. */
 function isRecorded(service: string, { name, data }: StackOutputs): boolean {
   return (JSON.parse(data) as DataEntry[]).some((entry) => entry.service === `${name}_${service}`);
 }
 
-/** True if a service with several tasks is stopped for its update; see `mayOverlap`. */
+/**
+ * True if a service with several tasks is stopped as a whole for its update. That is so if it writes to a node's disk,
+ * and its `stop_grace_period` is so long that swarm might start a new task beside an old one (see `mayOverlap`).
+ */
 function losesRollingUpdate(service: ServiceModel, model: StackModel): boolean {
   const { stop_grace_period: grace = '0s', deploy } = service;
   const isSlow = Number(parseDuration(grace) ?? 0) > LONGEST_SAFE_GRACE_SECONDS * NANOSECONDS_PER_SECOND;
@@ -138,11 +152,11 @@ export function knownModel(
   const staying = Object.entries(deployed.services).flatMap(([name, before]) => {
     const service = ownValue(model.services as Record<string, object | typeof UNKNOWN>, name);
     if (service === undefined) return [];
-    const known = Object.entries(service === UNKNOWN ? before : service).map(([key, value]: [string, unknown]) => [
+    const settings = Object.entries(service === UNKNOWN ? before : service).map(([key, value]: [string, unknown]) => [
       key,
       isResolved(value) ? value : before[key as keyof ServiceModel],
     ]);
-    return [[name, Object.fromEntries(known) as ServiceModel] as const];
+    return [[name, Object.fromEntries(settings) as ServiceModel] as const];
   });
   return {
     ...deployed,
@@ -154,29 +168,35 @@ export function knownModel(
   };
 }
 
+/**
+ * Returns the services that get new tasks: for a change of their own settings, for a change of something that they use,
+ * such as a config, or because they run another image than was deployed.
+ */
 function restartedServices(
   { services }: StackModel,
   news: PreviewInputs<StackInputs>,
   { inputs, outputs: { deployed, observed = deployed } }: Before,
   changes: readonly StackChange[],
 ): Set<string> {
-  const contents = (['configs', 'secrets'] as const).flatMap((section) => {
+  const changedContents = (['configs', 'secrets'] as const).flatMap((section) => {
     const after = news[section] ?? {};
     const changed = Object.entries(inputs[section] ?? {}).filter(
       ([key, text]) => after === UNKNOWN || after[key] !== text,
     );
     return changed.map(([key]) => [section, key]);
   });
-  const places = [
+  const changedPaths = [
     ...changes.flatMap(({ keys, effect }) => (['restartsTasks', 'replacesService'].includes(effect) ? [keys] : [])),
-    ...contents,
+    ...changedContents,
   ];
   const hasOtherImage = (name: string): boolean =>
     Object.hasOwn(deployed, name) && !isDeepStrictEqual(ownValue(observed, name)?.image, deployed[name]?.image);
   const restarted = Object.entries(services).filter(
     ([name, service]) =>
       hasOtherImage(name) ||
-      places.some(([section = '', key = '']) => (section === 'services' ? key === name : uses(service, section, key))),
+      changedPaths.some(([section = '', key = '']) =>
+        section === 'services' ? key === name : uses(service, section, key),
+      ),
   );
   return new Set(restarted.map(([name]) => name));
 }

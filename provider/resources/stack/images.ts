@@ -40,10 +40,11 @@ interface LookUp {
  */
 export async function findImages(
   { api }: ConnectedMachine,
-  { name, model, deployed, tagsToLookUp: due = [], isPull, services, logins, restored }: ImagesToFind,
+  { name, model, deployed, tagsToLookUp: dueTags = [], isPull, services, logins, restored }: ImagesToFind,
   context: OperationContext,
 ): Promise<Map<string, ServiceImage>> {
   const running = new Map(services.map(({ Spec }) => [nameInStack(name, Spec), imageOf(Spec.TaskTemplate)]));
+  // The image that a service has had so far; undefined for a new service.
   const ownImage = (service: string): string | undefined =>
     deployedImage(deployed, service) ?? running.get(service)?.image;
   const inherited = await inheritedImages(
@@ -58,16 +59,17 @@ export async function findImages(
         `${name}_${service} gets the image that has last written its data; to get a newer one, change \`pull\``,
       );
   }
-  const asked = new Map<string, Promise<LookUp>>();
+  const lookUps = new Map<string, Promise<LookUp>>();
+  // The failed look-ups for `pull`, by tag. Those in `failedTags` fail the deployment; the others are only warnings.
   const failedTags = new Map<string, string>();
   const handMadeTags = new Map<string, string>();
-  const ask = (image: string): Promise<LookUp> => {
-    const answer = asked.get(image) ?? resolveImage(api, image, logins, context);
-    asked.set(image, answer);
+  const lookUp = (image: string): Promise<LookUp> => {
+    const answer = lookUps.get(image) ?? resolveImage(api, image, logins, context);
+    lookUps.set(image, answer);
     return answer;
   };
   const whyMissing = async (image: string): Promise<string | undefined> => {
-    const { failure } = await ask(image);
+    const { failure } = await lookUp(image);
     if (!failure) return failure;
     // The manager may have an image that its registry no longer has.
     return api.image(image, { signal: context.signal }).then(
@@ -75,31 +77,33 @@ export async function findImages(
       () => failure,
     );
   };
-  const added = Object.keys(model.services).filter((service) => ownImage(service) === undefined);
-  const ofBackups = await restoredImages({ name, model }, added, restored, whyMissing, context);
-  const tagsToLookUp = due.filter((tag) => ![...ofBackups.values()].some((image) => hasName(image, tag)));
+  const newServices = Object.keys(model.services).filter((service) => ownImage(service) === undefined);
+  const ofBackups = await restoredImages({ name, model }, newServices, restored, whyMissing, context);
+  // Even `pull` doesn't replace the image that wrote a restored backup.
+  const tagsToLookUp = dueTags.filter((tag) => ![...ofBackups.values()].some((image) => hasName(image, tag)));
+  // Unless its tag is looked up, a service keeps its own image, else that of its backup, else that of its data.
   const kept = keptImages(model, (service) => ownImage(service) ?? ofBackups.get(service) ?? inherited.get(service));
-  const found = Object.entries(model.services).map(async ([service, { image }]): Promise<[string, ServiceImage]> => {
+  const choices = Object.entries(model.services).map(async ([service, { image }]): Promise<[string, ServiceImage]> => {
     const tag = normalImage(image);
-    const before = kept.get(service);
-    const runningImage = [...running.values()].find((one) => one.image === before);
+    const keptImage = kept.get(service);
+    const runningImage = [...running.values()].find((one) => one.image === keptImage);
     const isLookedUpAgain = tagsToLookUp.includes(tag);
     if (runningImage && !isLookedUpAgain) return [service, runningImage];
 
     // For a kept image that no service runs, the registry is only asked for its platforms.
-    const chosen = before === undefined || isLookedUpAgain ? tag : before;
-    const { resolved, failure } = await ask(chosen);
+    const chosen = keptImage === undefined || isLookedUpAgain ? tag : keptImage;
+    const { resolved, failure } = await lookUp(chosen);
     if (resolved) return [service, { image: withDigest(chosen, resolved.digest), platforms: resolved.platforms }];
     if (failure !== undefined) {
       context.status(`looking up ${chosen} failed: ${failure}`);
-      const failures = mayBeHandMade(before ?? tag, failure) ? handMadeTags : failedTags;
+      const failures = mayBeHandMade(keptImage ?? tag, failure) ? handMadeTags : failedTags;
       if (isPull && !tag.includes('@')) failures.set(tag, failure);
     }
     // Without an answer of a registry, a service keeps its image, and a new one gets the bare tag.
-    if (before === undefined) return [service, { image: tag, platforms: [] }];
-    return [service, runningImage ?? { image: before, platforms: running.get(service)?.platforms ?? [] }];
+    if (keptImage === undefined) return [service, { image: tag, platforms: [] }];
+    return [service, runningImage ?? { image: keptImage, platforms: running.get(service)?.platforms ?? [] }];
   });
-  const images = new Map(await Promise.all(found));
+  const images = new Map(await Promise.all(choices));
   if (failedTags.size > 0) throw pullError(name, failedTags, logins);
   for (const [tag, failure] of handMadeTags)
     context.warn(
@@ -120,12 +124,12 @@ async function inheritedImages(
   signal: AbortSignal,
 ): Promise<Map<string, string>> {
   const inherited = new Map<string, string>();
-  let known: DataImage[] | undefined;
+  let dataImages: DataImage[] | undefined;
   for (const [service, declared] of Object.entries(model.services)) {
     const storage = storageIn(name, model, declared);
     if (storage.length === 0 || !isNew(service)) continue;
-    known ??= await readDataImages(api, signal);
-    const image = lastImageOn(storage, normalImage(declared.image), known);
+    dataImages ??= await readDataImages(api, signal);
+    const image = lastImageOn(storage, normalImage(declared.image), dataImages);
     if (image !== undefined) inherited.set(service, image);
   }
   return inherited;
@@ -177,10 +181,10 @@ async function resolveImage(api: EngineApi, image: string, logins: Logins, conte
 }
 
 /** Returns the spec of a service with its image. */
-export function withImage(spec: ServiceSpec, found: ServiceImage | undefined): ServiceSpec {
+export function withImage(spec: ServiceSpec, serviceImage: ServiceImage | undefined): ServiceSpec {
   const { ContainerSpec, Placement } = spec.TaskTemplate;
-  if (!ContainerSpec || !found) return spec;
-  const Platforms = found.platforms.length > 0 ? { Platforms: found.platforms } : {};
-  const task = { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image: found.image } };
+  if (!ContainerSpec || !serviceImage) return spec;
+  const Platforms = serviceImage.platforms.length > 0 ? { Platforms: serviceImage.platforms } : {};
+  const task = { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image: serviceImage.image } };
   return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, ...Platforms } } };
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the nodes that were removed from the environment file. Such a node gets no more built images, but accepts tasks
- * until the end of the run, as Pulumi deletes last. A node that was joined by hand gets no images either.
+ * Finds the nodes of the swarm that the environment file doesn't have, so that a release can keep the tasks of new
+ * built images off them. Such a node gets no built images, but accepts tasks: a removed node until the end of the run,
+ * as Pulumi deletes last, and a node that was joined by hand for good.
  */
 import type { ServiceSpec } from '../../../core/docker/types';
 import { addressOf, hostnameOf, isStaleJoin } from '../../../core/swarm/nodes';
@@ -9,7 +10,7 @@ import { imageOf } from '../../../core/swarm/specs';
 import type { StackView } from '../../../operations/access/services';
 import type { RunParts } from '../../run/run';
 
-/** Returns no node if the stack has no built image. */
+/** Returns those nodes, and the stack's built images that no task runs yet. Both are empty if it has no built image. */
 export function findLeavingNodes(
   specs: readonly ServiceSpec[],
   { nodes, tasks }: StackView,

@@ -40,6 +40,7 @@ export async function logLimiter(
   }
 }
 
+/** Returns `unlimited` only if every node answers, and neither an engine nor the swarm has log settings. */
 async function readLogging(
   run: RunParts<'access' | 'checked'>,
   onManager: RunOnManager,
@@ -48,13 +49,13 @@ async function readLogging(
   const ask = (connect: (signal: AbortSignal) => Promise<ConnectedMachine | undefined>): Promise<EngineLogging> =>
     within({ signal: context.signal, seconds: NODE_SECONDS }, async (signal): Promise<EngineLogging> => {
       const machine = await connect(signal);
-      const found = machine && (await readUsage(machine.ssh, signal)).logDefault;
-      if (!found) return 'unknown';
-      return isUnlimited(found) ? 'unlimited' : 'configured';
+      const logDefault = machine && (await readUsage(machine.ssh, signal)).logDefault;
+      if (!logDefault) return 'unknown';
+      return isUnlimited(logDefault) ? 'unlimited' : 'configured';
     }).catch(() => 'unknown');
   // The manager is connected already. Where its engine has a limit, its answer saves the logins to all other nodes.
-  const first = await onManager((manager) => ask(() => Promise.resolve(manager)));
-  if (first !== 'unlimited') return first;
+  const managerLogging = await onManager((manager) => ask(() => Promise.resolve(manager)));
+  if (managerLogging !== 'unlimited') return managerLogging;
   const { signal } = context;
   const [listed, swarm] = await onManager(({ api }) =>
     Promise.all([api.nodes({}, { signal }), api.swarmInspect({ signal })]),

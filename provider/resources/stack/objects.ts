@@ -10,34 +10,37 @@ import { type SwarmState } from '../../../operations/access/services';
 import { type Deployment } from './deployment';
 
 interface PlannedObjects {
-  /** All of the compose file, but the external ones. */
+  /** All configs and secrets of the compose file, except the external ones. */
   objects: SwarmObject[];
-  /** Those that the swarm lacks. A config that the services have already under another name isn't among them. */
+  /** The objects to create. A config that the services already have under another name isn't among them. */
   newObjects: SwarmObject[];
-  /** Of all that the services use. New ones have an empty id. */
+  /** Names and ids of all configs and secrets, by their keys in the compose file. New ones have an empty id. */
   ids: FileIds;
 }
 
 export function planObjects(deployment: Deployment, swarm: SwarmState): PlannedObjects {
   const { name, model, contents, nameKey } = deployment;
   const objects = swarmObjects(model, name, contents, nameKey);
-  const named = new Map(objects);
+  const withSwarmNames = new Map(objects);
   const digests = mapValues(contents.configs, (content) => digestOf(content));
   const running = { services: stackIn(swarm, name).services, configs: swarm.configs };
-  for (const [key, kept] of keptConfigs(deployment, digests, running)) {
+  // An existing config with the same content stays in use under its name, such as one from `docker stack deploy`.
+  for (const [key, existingName] of keptConfigs(deployment, digests, running)) {
     const object = objects.get(`configs.${key}`);
-    if (object) named.set(`configs.${key}`, { ...object, name: kept });
+    if (object) withSwarmNames.set(`configs.${key}`, { ...object, name: existingName });
   }
   const idsOf = (kind: 'configs' | 'secrets'): FileIds['configs'] =>
     Object.fromEntries(
       Object.entries(model[kind]).map(([key, declared]) => {
-        const objectName = named.get(`${kind}.${key}`)?.name ?? declared.name ?? key;
+        const objectName = withSwarmNames.get(`${kind}.${key}`)?.name ?? declared.name ?? key;
         return [key, { name: objectName, id: idOf(swarm[kind], objectName) ?? '' }];
       }),
     );
   return {
     objects: [...objects.values()],
-    newObjects: [...named.values()].filter((object) => idOf(swarm[`${object.kind}s`], object.name) === undefined),
+    newObjects: [...withSwarmNames.values()].filter(
+      (object) => idOf(swarm[`${object.kind}s`], object.name) === undefined,
+    ),
     ids: { configs: idsOf('configs'), secrets: idsOf('secrets') },
   };
 }

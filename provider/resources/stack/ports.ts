@@ -1,4 +1,10 @@
-/** Says when a stack's ports open or close, and keeps a port on loopback from being published unfiltered. */
+/**
+ * Checks the published ports of a stack against the firewall's rules and against other stacks, and says in a preview
+ * which ports open or close.
+ *
+ * Swarm ignores the address in a port such as `127.0.0.1:8080:80`, and publishes it on all addresses. So such a
+ * "loopback port" is refused unless the port filter of every node (the resource PortFilter) closes it.
+ */
 import { type StackModel } from '../../../core/compose/model';
 import { overlap } from '../../../core/compose/yaml/paths';
 import { type ApiNode } from '../../../core/docker/types';
@@ -34,13 +40,16 @@ import { type StackInputs } from './state/properties';
 type Inputs = Pick<PreviewInputs<StackInputs>, 'name' | 'model' | 'portRules'>;
 type Secrets = ReadonlySet<PropertyPath>;
 
-/** Returns the ports of a stack as far as they are known, with their rules. An unknown source counts as a limited one. */
+/**
+ * Returns the ports of a stack as far as they are known, with the firewall's rules for them. A rule whose source
+ * address is unknown counts as admitting only some clients.
+ */
 export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secrets = new Set()): Exposure {
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
   const secrets = secretPlaces(secretPaths);
   const ports = Object.entries(services).flatMap(([key, service]) => {
     const known = isRecord(service) ? getResolved(service.ports) : undefined;
-    const isSecret = secrets.some((place) => overlap(['services', key, 'ports'], place));
+    const isSecret = secrets.some((secretPath) => overlap(['services', key, 'ports'], secretPath));
     return (known ?? []).map((port) => ({ ...port, service: `${getResolved(name) ?? ''}_${key}`, isSecret }));
   });
   return { ports, rules: withUnknownTexts(portRules) as Exposure['rules'] };
@@ -51,15 +60,15 @@ export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths
   const before: Exposure = old ? exposureOf(old) : { ports: [] };
   const after = exposureOf(news, secretPaths);
   const earlier = new Map(before.ports.map((port) => [identityOf(port), port]));
-  const guarded = after.ports.filter((port) => !isOpenToAll(port, after.rules));
-  const closing = guarded.filter((port) => {
-    const was = earlier.get(identityOf(port));
-    return was !== undefined && isOpenToAll(was, before.rules);
+  const restricted = after.ports.filter((port) => !isOpenToAll(port, after.rules));
+  const closing = restricted.filter((port) => {
+    const earlierPort = earlier.get(identityOf(port));
+    return earlierPort !== undefined && isOpenToAll(earlierPort, before.rules);
   });
-  const unopened = guarded.filter(
+  const newAndClosed = restricted.filter(
     (port) => !earlier.has(identityOf(port)) && !port.loopback && sourcesOf(port, after.rules).length === 0,
   );
-  const [example] = unopened.filter(({ published, isSecret }) => published !== undefined && !isSecret);
+  const [example] = newAndClosed.filter(({ published, isSecret }) => published !== undefined && !isSecret);
   const opened = newlyOpen([before], [after]);
   return [
     ...describePorts(opened).map((ports) => `becomes open to all: ${ports}`),
@@ -69,7 +78,7 @@ export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths
     ...[...grouped(closing, (port) => describeSources(port, after.rules))].flatMap(([sources, ports]) =>
       describePorts(ports).map((text) => `closed to strangers: ${text} is open to ${sources}`),
     ),
-    ...describePorts(unopened).map((ports) => `stays closed: ${ports}`),
+    ...describePorts(newAndClosed).map((ports) => `stays closed: ${ports}`),
     ...(example ? [`to open a port, add a rule such as ${ruleFor(example)} to hosts.firewall.allow`] : []),
   ];
 }
@@ -80,15 +89,16 @@ export function portClashes(ports: readonly ServicePort[], others: readonly Serv
   return ports.flatMap((port) => {
     const other = byName.get(portName(port))?.find(({ mode }) => [mode, port.mode].includes('ingress'));
     if (!other || port.published === undefined) return [];
-    const own = describePort(other.isSecret ? { ...port, isSecret: true } : port);
-    return `${own} is also published by ${other.service}; choose another port for one of them`;
+    const described = describePort(other.isSecret ? { ...port, isSecret: true } : port);
+    return `${described} is also published by ${other.service}; choose another port for one of them`;
   });
 }
 
 /**
- * Describes each port that needs a rule, and has none. The environment has checked its own stacks, but only by the
- * addresses in its settings.
- * @param model undefined while a part of it is unknown
+ * Describes each port that needs a firewall rule, and has none: the port of an image registry without a login, and
+ * other ports if the machines may be public. The program has checked the environment's own stacks already, but it only
+ * knows the addresses in the settings, and not those that preflight has found.
+ * @param model undefined while a value in it is unknown
  */
 export function describeUnruledPorts(
   ports: readonly ServicePort[],
@@ -101,11 +111,12 @@ export function describeUnruledPorts(
   const { allow, mayBePublic } = portCheck;
   const registries = ports.filter((port) => {
     const service = model?.services[port.service.slice(stack.length + 1)];
-    const isUnnamed = port.published !== undefined && !port.loopback && !allow.some((rule) => namesPort(rule, port));
-    return service !== undefined && isUnnamed && isOpenRegistry(port, service);
+    const lacksRule = port.published !== undefined && !port.loopback && !allow.some((rule) => namesPort(rule, port));
+    return service !== undefined && lacksRule && isOpenRegistry(port, service);
   });
-  const others = mayBePublic || environment.hasPublicMachine ? ports.filter((port) => !registries.includes(port)) : [];
-  return [...registries.map((port) => describeOpenRegistry(port)), ...describeMissingRules(others, allow)];
+  const otherPorts =
+    mayBePublic || environment.hasPublicMachine ? ports.filter((port) => !registries.includes(port)) : [];
+  return [...registries.map((port) => describeOpenRegistry(port)), ...describeMissingRules(otherPorts, allow)];
 }
 
 /** Lists the ports that the stack newly binds to loopback. */
@@ -147,7 +158,7 @@ export function assertFiltered(
   const isProxied = nodes.some(({ Description }) => proxiesMeshPorts(Description.Engine.EngineVersion));
   assertFilterDeclared(stack, ports, run, isProxied);
   const filtering = new Set([...run.checked.portFiltersSoFar.keys()].map((name) => name.toLowerCase()));
-  // A boot may have reset a host name.
+  // Prefers a node's declared name, as a boot may have reset its host name.
   const names = nodes.map((node) => run.checked.nodesSoFar.get(addressOf(node))?.name ?? hostnameOf(node));
   const unfiltered = names.filter((name) => !filtering.has(name.toLowerCase()));
   if (ports.length === 0 || unfiltered.length === 0) return;
@@ -159,9 +170,11 @@ export function assertFiltered(
   );
 }
 
+/** True if a node's port filter would keep other machines from a loopback port. */
 function mayClose(filter: FilterState, port: ServicePort, isProxied: boolean): boolean {
   const isListed = filter.ports.some((one) => one.loopback && portName(one) === portName(port));
-  // A port that docker-proxy serves stays open for IPv6 unless the filter lists its number.
+  // A port that docker-proxy serves must be listed in the filter, or it stays open for IPv6. For any other port, it is
+  // enough that no rule opens it.
   if (isListed || isProxied || port.mode === 'host') return isListed;
   return sourcesOf({ ...port, loopback: undefined }, filter.rules).length === 0;
 }

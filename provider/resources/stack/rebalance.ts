@@ -1,4 +1,8 @@
-/** Decides when running tasks are redistributed over the nodes. */
+/**
+ * Decides when running tasks are redistributed over the nodes. The input `rebalance` has "triggers": named values, such
+ * as the id of each node. A deployment rebalances if a trigger is new or has changed, and the output `rebalanced`
+ * records the triggers that were applied.
+ */
 import type { StackModel } from '../../../core/compose/model';
 import { childPath, UNKNOWN } from '../../../core/state/values';
 import {
@@ -15,8 +19,8 @@ import { type StackInputs, type StackOutputs } from './state/properties';
 type Before = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
 
 /**
- * Returns the triggers that were already applied. New ones of a failed deployment are missing, as they still have to be
- * applied, and so are triggers that were removed.
+ * Returns the triggers that were already applied: those that both the stored input and the output have. So the new
+ * triggers of a failed deployment are missing, as they still have to be applied, and so are triggers that were removed.
  */
 export function appliedTriggers({ inputs, outputs }: Before): Triggers {
   return commonTriggers(inputs.rebalance, outputs.rebalanced);
@@ -33,15 +37,16 @@ export function rebalanceChanges(before: Before, news: PreviewInputs<StackInputs
 export function rebalanceLines(before: Before, news: PreviewInputs<StackInputs>): string[] {
   const { model } = news;
   if (newTriggers(before, news).length === 0 || !model || model === UNKNOWN || model.services === UNKNOWN) return [];
-  const known = Object.entries(model.services).filter(
+  const knownServices = Object.entries(model.services).filter(
     ([, service]) => service !== UNKNOWN && isResolved(service.deploy),
   );
   const { name, model: deployed } = before.inputs;
   const staying = deployed ? servicesWithData(name, deployed, getResolved(news.volumes)) : [];
-  return servicesToRebalance({ services: Object.fromEntries(known) as StackModel['services'] }).map((service) =>
-    staying.includes(service)
-      ? `services.${service}: not rebalanced, as it stays with its volumes`
-      : `services.${service}: rebalancing its tasks over the nodes`,
+  return servicesToRebalance({ services: Object.fromEntries(knownServices) as StackModel['services'] }).map(
+    (service) =>
+      staying.includes(service)
+        ? `services.${service}: not rebalanced, as it stays with its volumes`
+        : `services.${service}: rebalancing its tasks over the nodes`,
   );
 }
 

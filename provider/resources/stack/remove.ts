@@ -34,7 +34,8 @@ export async function removeStack(
   context: OperationContext,
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
-  // Renamed services that have only stayed for their sites go with the proxies.
+  // The removal of an HTTPS stack also removes the old versions of renamed services, which have only stayed for its
+  // sites (hand-over/interim.ts).
   if (isHttpsStack(stack) && run.checked.isUpdate)
     await new Interims(run, dataAccess(run, swarm, context), context).end(isInterimService);
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
@@ -54,7 +55,7 @@ export async function removeStack(
   const begun = Date.now();
   const check = (): Promise<Observation<Held[]>> => tryRemovingNetworks(run, stack, begun, onManager, context);
   try {
-    for (const held of await waitUntil(wait, context, check)) context.warn(describeHeld(held));
+    for (const networkInUse of await waitUntil(wait, context, check)) context.warn(describeHeld(networkInUse));
   } catch (error) {
     context.warn(messageOf(error));
   }
@@ -64,10 +65,11 @@ export async function removeStack(
 }
 
 /**
- * Makes one attempt to remove the stack's networks. One that another stack's service uses is worth a wait, as this run
- * may change or remove that stack too.
+ * Makes one attempt to remove the stack's networks. If a service of another stack (the `holder`) uses a network, the
+ * removal waits, as this run may change or remove that stack too. It waits {@link SHARED_NETWORK_SECONDS}, and longer
+ * while the holder is still to be deployed.
  * @param begun when the first attempt was made, in milliseconds since 1970
- * @returns once nothing is worth a wait: the networks that other services still use
+ * @returns when the wait is over: the networks that other services still use
  */
 async function tryRemovingNetworks(
   run: RemovalRun,
@@ -76,29 +78,32 @@ async function tryRemovingNetworks(
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<Observation<Held[]>> {
-  const found = await onManager((manager) => removeNetworks(manager, stack, context));
+  const remaining = await onManager((manager) => removeNetworks(manager, stack, context));
   // A stack that waits for this removal can't leave the network yet. That stack's deployment removes the network later.
   const waitsForUs = ({ holder }: Held): boolean =>
     holder !== undefined && run.handOver.waitsForRemovalOf(holder, stack);
-  const postponed = found.held.filter(waitsForUs);
-  const inUse = found.held.filter((one) => !waitsForUs(one));
-  // Later is too late if a new stack needs the network's name or subnet.
+  const postponed = remaining.held.filter(waitsForUs);
+  const inUse = remaining.held.filter((one) => !waitsForUs(one));
+  // But if a new stack needs the network's name or subnet, the HTTPS services are taken off the network at once.
   const urgent = postponed.filter(
     ({ holder, network }) => isHttpsStack(holder) && isClaimed(network, run.stacks.claimsSoFar),
   );
   for (const one of urgent) await disconnect(one, onManager, context);
 
   const nameOf = ({ network }: Held): string => network.Name;
-  const going = [...found.left, ...urgent.map(nameOf)];
+  const beingRemoved = [...remaining.left, ...urgent.map(nameOf)];
   const isStillToBeDeployed = ({ holder }: Held): boolean =>
     holder !== undefined && run.handOver.canWaitFor(holder, stack);
   const isEarly = Date.now() - begun < SHARED_NETWORK_SECONDS * 1000;
   const mayBeFreed = inUse.length > 0 && (isEarly || (!run.failures.isRunEnding && inUse.some(isStillToBeDeployed)));
-  if (going.length === 0 && !mayBeFreed) return { done: inUse };
-  return { pending: [...going, ...inUse.map(nameOf)].join(', ') };
+  if (beingRemoved.length === 0 && !mayBeFreed) return { done: inUse };
+  return { pending: [...beingRemoved, ...inUse.map(nameOf)].join(', ') };
 }
 
-/** Leaves no record for the volumes that a successor has taken already, as that may have written them with a newer image. */
+/**
+ * Records in the swarm which images have written the stack's volumes and folders. Keeps no such record for the volumes
+ * that a declared stack has taken already, as that stack may have written them with a newer image.
+ */
 async function leaveDataImages(
   { api }: ConnectedMachine,
   stack: string,
@@ -160,9 +165,9 @@ export async function removeAbandonedNetworks(
       const isUsedBy = (service: ApiService): boolean => isConnected(service, network);
       return owner !== undefined && isGone(owner) && before.some(isUsedBy) && !services.some(isUsedBy);
     });
-    const left: string[] = [];
-    for (const { Id, Name } of abandoned) if (!(await removeIfFree(api, Id, signal))) left.push(Name);
-    return left.length === 0 ? { done: true } : { pending: left.join(', ') };
+    const stillInUse: string[] = [];
+    for (const { Id, Name } of abandoned) if (!(await removeIfFree(api, Id, signal))) stillInUse.push(Name);
+    return stillInUse.length === 0 ? { done: true } : { pending: stillInUse.join(', ') };
   };
   await waitUntil(wait, context, () => onManager(check)).catch((error: unknown) => {
     signal.throwIfAborted();

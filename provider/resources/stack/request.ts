@@ -1,4 +1,8 @@
-/** Turns a compose file into the request for its release. */
+/**
+ * Turns a compose file and one reading of the swarm into the request for its release (operations/release/request.ts):
+ * the complete specs of the services, their waves, and the services to remove or restart. deploy.ts calls it under the
+ * swarm's lock.
+ */
 import type { SwarmObject } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { wishToGoBack } from '../../../core/compose/start-first';
@@ -44,12 +48,13 @@ export type RequestingRun = RunParts<
 >;
 
 export interface DeploymentRequest extends ReleaseRequest {
+  /** The old ports and services that stay until the HTTPS proxies are deployed (hand-over/interim.ts). */
   interim: InterimPlan;
   /** All configs and secrets of the compose file, but the external ones. */
   objects: readonly SwarmObject[];
 }
 
-/** Changes nothing. Asks the registries for digests, and the engines for their log settings. */
+/** Builds the request. Changes nothing, but asks the registries for digests, and the engines for their log settings. */
 export async function requestOf(
   deployment: Deployment,
   swarm: SwarmState,
@@ -59,34 +64,42 @@ export async function requestOf(
 ): Promise<DeploymentRequest> {
   const { name, model, root, predecessors = [], limits, limitSeconds, startFirst = false } = deployment;
   const inSwarm = (service: string): string => `${name}_${service}`;
-  const found = stackIn(swarm, name);
+  const runningStack = stackIn(swarm, name);
   const history = historyOfStack(name, swarm.configs);
   const current = currentRelease(history);
   const logins = await onManager((manager) => loginsFor(manager, deployment.registries, context));
-  const toFind = { ...deployment, logins, services: found.services, restored: [...run.restored.values()].flat() };
+  const toFind = {
+    ...deployment,
+    logins,
+    services: runningStack.services,
+    restored: [...run.restored.values()].flat(),
+  };
   const [images, limitLogs] = await Promise.all([
     onManager((manager) => findImages(manager, toFind, context)),
     logLimiter(model, run, onManager, context),
   ]);
   const { objects, newObjects, ids } = planObjects(deployment, swarm);
-  const resolved = Object.entries(serviceSpecs(model, name, ids)).map(([service, declared]) => {
+  const completeSpecs = Object.entries(serviceSpecs(model, name, ids)).map(([service, declared]) => {
     const spec = run.environment.allowsKeepalive ? withKeepalive(declared) : declared;
-    const complete = withImage(runningOnce(limitLogs(spec, found)), images.get(service));
+    const complete = withImage(runningOnce(limitLogs(spec, runningStack)), images.get(service));
     return withHostname(withGuestLabel(complete, run.access.guest), deployment.stableHostnames, swarm);
   });
-  const interim = interimPlanOf(resolved, { found, current }, swarm, run);
+  const interim = interimPlanOf(completeSpecs, { found: runningStack, current }, swarm, run);
   const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
   context.reveal?.(mounts.map(({ key }) => key));
   const external = mounts.filter(({ key }) => model.volumes[key]?.external).map(({ volume }) => volume);
-  const staying = Object.entries(model.services).filter(([, one]) => !wishToGoBack(one, model, startFirst));
+  // These services keep a new image that is slow to start on their data, as the compose file asks for no rollback.
+  const withoutRollbackSetting = Object.entries(model.services).filter(
+    ([, one]) => !wishToGoBack(one, model, startFirst),
+  );
   return {
     purpose: {
       kind: 'deployment',
       policies: deployment.volumes,
-      externalVolumes: withoutThoseOfOtherStacks(external, name, run),
+      externalVolumes: withoutVolumesOfOtherStacks(external, name, run),
       replacedNetworks: swarm.networks.filter((network) => isChanged(network, deployment)),
-      stranded: waitingServices(model, name, found),
-      leaving: findLeavingNodes(interim.specs, found, run),
+      stranded: waitingServices(model, name, runningStack),
+      leaving: findLeavingNodes(interim.specs, runningStack, run),
     },
     environment,
     agreements,
@@ -94,10 +107,10 @@ export async function requestOf(
     attempted: attemptedChange(name, { step: 'deploying it', outcome: 'no service was changed' }, agreements),
     specs: interim.specs,
     waves: wavesOf(model.services).map((wave) => wave.map(inSwarm)),
-    unwanted: found.services
+    unwanted: runningStack.services
       .filter(({ Spec }) => !Object.hasOwn(model.services, nameInStack(name, Spec)))
       .map(({ Spec }) => Spec.Name),
-    restarted: servicesToRestart(found, deployment),
+    restarted: servicesToRestart(runningStack, deployment),
     predecessors,
     root,
     logins,
@@ -108,7 +121,7 @@ export async function requestOf(
     newObjects,
     networks: { ...networksOf(model, name), limitSeconds },
     spared: interim.services,
-    upgradable: isHttpsStack(name) ? [] : staying.map(([service]) => inSwarm(service)),
+    upgradable: isHttpsStack(name) ? [] : withoutRollbackSetting.map(([service]) => inSwarm(service)),
     routes: run.firstContact.declaredRoutes,
     optionalPorts: optionalPorts(servicePorts(name, model), deployment.portRules, current),
     interim,
@@ -116,7 +129,11 @@ export async function requestOf(
   };
 }
 
-/** No task is replaced only to get the default host name. */
+/**
+ * Adds the default host name to a service that is new, or gets new tasks anyway. Any other service keeps the host name
+ * that it has, so that no task is replaced only for its name.
+ * @param isWanted the stack's setting `stableHostnames`
+ */
 function withHostname(spec: ServiceSpec, isWanted: boolean | undefined, swarm: SwarmState): ServiceSpec {
   const running = serviceNamed(spec.Name, swarm);
   const named = withStableHostname(spec, isWanted);
@@ -125,10 +142,13 @@ function withHostname(spec: ServiceSpec, isWanted: boolean | undefined, swarm: S
   return getsNewTasks(running, asBefore, swarm.networkNames, swarm) ? named : asBefore;
 }
 
-/** Another stack of this run may be about to create an external volume. */
-function withoutThoseOfOtherStacks(volumes: readonly string[], stack: string, run: RunParts<'stacks'>): string[] {
-  const others = Object.entries(run.stacks.outlinesSoFar).filter(([name]) => name !== stack);
-  const elsewhere = others.flatMap(([, outline]) => volumesIn(outline));
+/**
+ * Leaves out the external volumes that another declared stack has. They need not exist yet, as that stack may be about
+ * to create them.
+ */
+function withoutVolumesOfOtherStacks(volumes: readonly string[], stack: string, run: RunParts<'stacks'>): string[] {
+  const otherStacks = Object.entries(run.stacks.outlinesSoFar).filter(([name]) => name !== stack);
+  const elsewhere = otherStacks.flatMap(([, outline]) => volumesIn(outline));
   return volumes.filter((volume) => !elsewhere.includes(volume));
 }
 
@@ -141,8 +161,10 @@ function isChanged(network: ApiNetwork, { name, model, deployed }: Deployment): 
 }
 
 /**
- * Names the services that have to be rebalanced, those for which swarm starts no more tasks, and failed jobs that lack the
- * default restart policy.
+ * Lists the services that get new tasks even if their specs don't change:
+ * - those to rebalance, except services that stay with their data,
+ * - those for which swarm starts no more tasks, and
+ * - failed jobs without a restart policy, which swarm would repeat for ever.
  */
 function servicesToRestart(
   { services, tasks, nodes }: StackView,
@@ -152,13 +174,13 @@ function servicesToRestart(
     .filter(({ Spec }) => pinOf(Spec)?.kind === 'pinned')
     .map(({ Spec }) => nameInStack(name, Spec));
   const staying = [...servicesWithData(name, model, volumes), ...pinned];
-  const toSpread = rebalance ? servicesToRebalance(model).filter((service) => !staying.includes(service)) : [];
+  const toRebalance = rebalance ? servicesToRebalance(model).filter((service) => !staying.includes(service)) : [];
   const looping = services
     .filter((job) => isJob(job.Spec.Mode) && !job.Spec.TaskTemplate.RestartPolicy && hasFailedTask(job, tasks))
     .map(({ ID }) => ID);
   const ended = judgeConvergence(services, tasks, nodes).services.filter(
     (service) => service.ended || (!service.converged && looping.includes(service.id)),
   );
-  const due = [...toSpread.map((service) => `${name}_${service}`), ...ended.map((service) => service.name)];
+  const due = [...toRebalance.map((service) => `${name}_${service}`), ...ended.map((service) => service.name)];
   return services.map(({ Spec }) => Spec.Name).filter((service) => due.includes(service));
 }

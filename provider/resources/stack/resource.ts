@@ -1,4 +1,10 @@
-/** `swarm:index:Stack`: a compose application on the swarm. */
+/**
+ * `swarm:index:Stack`: a compose application on the swarm. `check` parses the compose file into the input `model`, and
+ * `diff` and the preview compare models without contacting a machine. `create` and `update` deploy (converge.ts).
+ *
+ * Each method also tells the run's other stacks what this stack declares and how far it is (`run.stacks`,
+ * `run.handOver`), as ports and volumes may move between stacks.
+ */
 import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
@@ -81,32 +87,38 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       ...limitFailures(inputs.limits),
       ...stackNameFailures(inputs.name, 'name'),
     ];
-    const read = parseDeclared(inputs, secretPaths);
-    const { model, complete, hiddenValues = [] } = read;
+    const parsed = parseDeclared(inputs, secretPaths);
+    const { model, complete, hiddenValues = [] } = parsed;
     this.declare(inputs, model, urn);
     if (isResolved(inputs)) this.run.stacks.addSettings(inputs.name, inputs);
-    for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
-    const warnings = read.warnings.map(formatProblem);
+    for (const problem of parsed.problems) failures.push({ property: '', reason: formatProblem(problem) });
+    const warnings = parsed.warnings.map(formatProblem);
     if (model === undefined) return { failures, warnings };
     if (isResolved(inputs.name)) {
-      const { ports } = exposureOf({ ...inputs, model }, new Set(read.secretPaths));
-      const others = this.run.stacks.addPorts(urn, { stack: inputs.name, swarm: getResolved(inputs.clusterId), ports });
+      const { ports } = exposureOf({ ...inputs, model }, new Set(parsed.secretPaths));
+      const portsOfOtherStacks = this.run.stacks.addPorts(urn, {
+        stack: inputs.name,
+        swarm: getResolved(inputs.clusterId),
+        ports,
+      });
       const unruled = describeUnruledPorts(ports, complete?.model, inputs.name, this.run);
-      failures.push(...[...portClashes(ports, others), ...unruled].map((reason) => ({ property: '', reason })));
+      failures.push(
+        ...[...portClashes(ports, portsOfOtherStacks), ...unruled].map((reason) => ({ property: '', reason })),
+      );
     }
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
       failures.push(...contentFailures(inputs.file as string, complete, { configs, secrets }));
     }
     const derived = {
       model: model as unknown as PropertyMap,
-      replicas: declaredReplicas(model, read.secretPaths),
+      replicas: declaredReplicas(model, parsed.secretPaths),
       lists: undefined,
       guest: this.run.guests.nameIn(urn),
       application: this.run.guests.declared?.application,
       ...(hiddenValues.length > 0 && { hiddenValues }),
     };
     const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));
-    return { failures, warnings, derived, derivedSecretPaths: [...read.secretPaths, ...hiddenPaths] };
+    return { failures, warnings, derived, derivedSecretPaths: [...parsed.secretPaths, ...hiddenPaths] };
   }
 
   diff(
@@ -114,12 +126,14 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     news: PreviewInputs<StackInputs>,
     { secretPaths = new Set(), warn, agreements }: DiffContext,
   ): Diff {
-    // Here and not in `describe`, as rules may change while the stack doesn't.
+    // Ports that open or close are reported here and not in `describe`, as firewall rules may change while the stack
+    // doesn't.
     const exposure = exposureLines(old.inputs, news, secretPaths);
     if (exposure.length > 0) warn(exposure.join('\n'));
     const changes = { ...this.changesToDeploy(old, news, secretPaths), ...recordChanges(old, news, agreements) };
+    // Unknown `claims` mean that Pulumi is about to delete this stack, to make way for another one (diff.ts).
     if (news.claims === UNKNOWN) this.run.handOver.markLeaving(old.outputs.name);
-    // Unknown values may turn out to be changes.
+    // No other stack has to wait for a stack without changes. But unknown values may still turn out to be changes.
     if (isResolved(news) && Object.keys(changes).length === 0) this.run.handOver.markFinished(old.outputs.name);
     return { changes, deleteBeforeReplace: true };
   }
@@ -183,7 +197,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       !isEmpty(recordChanges(old, inputs, context.agreements)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
     return this.run.handOver.track(inputs.name, async () => {
       if (!isOnlyRecord) return converge({ inputs, old, deleted: this.deleted }, this.run, this.renames, context);
-      // A deployment would also end a rollback, and undo changes made by hand.
+      // Only the record of data is written. A deployment would also end a rollback, and undo changes made by hand.
       const accepted = idleServicesToAccept(old, context.agreements);
       const { entries } = await surveyData(
         storedRecord(inputs, old),
@@ -204,7 +218,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     return refreshStack(id, found, outputs, this.run.access, context);
   }
 
-  /** The update that brings the swarm back has to check the services too: `off` has scaled them to 0. */
+  /**
+   * Marks the stack as unchecked if a refresh reaches no manager. The update that brings the swarm back then checks the
+   * services too, which the command `off` has scaled to 0.
+   */
   outputsWhenUnreachable({ outputs }: Existing<StackInputs, StackOutputs>): StackOutputs {
     return { ...outputs, isUnchecked: true };
   }
@@ -246,7 +263,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     secretPaths: ReadonlySet<PropertyPath>,
   ): Diff['changes'] {
     const changes = ownChanges(old, news, secretPaths);
-    // A stack that is put back into the program may have lost services to the stack that had replaced it.
+    // A stack that is put back into the program is deployed even without changes, as it may have lost services to the
+    // stack that had replaced it.
     const isPutBack = Object.keys(changes).length === 0 && this.run.handOver.replacedBy(old.outputs.name).length > 0;
     return isPutBack ? { deployed: { kind: 'update', input: false } } : changes;
   }

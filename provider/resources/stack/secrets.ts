@@ -1,4 +1,4 @@
-/** Finds out where the secrets of a stack are visible. */
+/** Decides which outputs of a stack Pulumi has to store as secrets. */
 import { secretPlaces } from '../../../core/state/stack-encoding';
 import { childPath, type PropertyPath } from '../../../core/state/values';
 import { type WithUnknowns } from '../../protocol/resource';
@@ -6,19 +6,23 @@ import { type StackOutputs } from './state/properties';
 import { summaryPlaces } from './summary';
 
 /**
- * Returns the outputs that could reveal a secret. The observed state of a service contains all its settings, and after
- * a failure or a rollback it may belong to an older model.
+ * Returns the paths of the outputs that could reveal a secret of the compose file.
+ *
+ * The outputs `deployed` and `observed` have all settings of each service. So a secret in `services.web.environment`
+ * makes `deployed.web` and `observed.web` secret. Both outputs are secret as a whole if a secret isn't within one
+ * service, and after a failure or a rollback: they may then show an older compose file, whose secrets are unknown.
  */
 export function secretOutputs(
   secretInputs: ReadonlySet<PropertyPath>,
   { deployed, rolledBackTo }: WithUnknowns<Partial<StackOutputs>> & object,
 ): ReadonlySet<PropertyPath> {
-  const places = secretPlaces(secretInputs);
+  const secretModelPaths = secretPlaces(secretInputs);
   const hasFailed = typeof deployed === 'object' && Object.keys(deployed).length === 0;
-  const isOlder = hasFailed || rolledBackTo !== undefined;
-  const isOfAll = isOlder || places.some(([section, service]) => section !== 'services' || service === undefined);
-  const seen = ['deployed', 'observed'].flatMap((output) =>
-    isOfAll ? [output] : places.map(([, service = '']) => childPath(output, service)),
+  const mayShowOlderModel = hasFailed || rolledBackTo !== undefined;
+  const areAllServicesSecret =
+    mayShowOlderModel || secretModelPaths.some(([section, service]) => section !== 'services' || service === undefined);
+  const serviceOutputs = ['deployed', 'observed'].flatMap((output) =>
+    areAllServicesSecret ? [output] : secretModelPaths.map(([, service = '']) => childPath(output, service)),
   );
-  return new Set(['nameKey', 'data', ...seen, ...places.flatMap(summaryPlaces)]);
+  return new Set(['nameKey', 'data', ...serviceOutputs, ...secretModelPaths.flatMap(summaryPlaces)]);
 }

@@ -1,4 +1,4 @@
-/** Summaries of services for programs: image, mode, number of replicas and ports. */
+/** The output `services` of a stack, which tells programs each service's image, mode, number of replicas and ports. */
 import { type PortModel, type ServiceModel, type ServiceMode, type StackModel } from '../../../core/compose/model';
 import { mapValues } from '../../../core/records';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
@@ -25,9 +25,12 @@ function summaryOf(service: WithUnknowns<ServiceModel>): WithUnknowns<ServiceSum
   return { image, mode: deploy.mode, replicas: deploy.replicas, ports };
 }
 
-/** Returns the paths in the outputs that show a place of the model. */
-export function summaryPlaces(place: readonly (string | number)[]): PropertyPath[] {
-  const [section, service, key, part] = place;
+/**
+ * Returns the paths in the output `services` that show the value at a path of the model, so that they can be made
+ * secret with it. For example, `services.web.deploy.replicas` is shown at `services.web.replicas`.
+ */
+export function summaryPlaces(modelPath: readonly (string | number)[]): PropertyPath[] {
+  const [section, service, key, deployKey] = modelPath;
   if (section === undefined) return ['services'];
   if (section !== 'services') return [];
   if (service === undefined) return ['services'];
@@ -35,5 +38,7 @@ export function summaryPlaces(place: readonly (string | number)[]): PropertyPath
   if (key === undefined) return [at];
   if (key === 'image' || key === 'ports') return [`${at}.${key}`];
   if (key !== 'deploy') return [];
-  return ['mode', 'replicas'].filter((each) => part === undefined || part === each).map((each) => `${at}.${each}`);
+  return ['mode', 'replicas']
+    .filter((field) => deployKey === undefined || deployKey === field)
+    .map((field) => `${at}.${field}`);
 }

@@ -1,4 +1,8 @@
-/** Decides which tags a deployment looks up, and which images the other services keep. */
+/**
+ * Decides for which image tags a deployment asks the registry for the current digest, and which images the other
+ * services keep. By default a service keeps its digest, even if its tag has moved on. The user asks for newer images by
+ * giving the stack's setting `pull` a new value.
+ */
 import { hasName, normalImage } from '../../../core/compose/image';
 import { type ServiceModel, type StackModel } from '../../../core/compose/model';
 import { mountsOf } from '../../../core/compose/swarm-spec/mounts';
@@ -60,8 +64,8 @@ export function keptImages(model: StackModel, imageOf: (service: string) => stri
     const shared = images.find((image) => image.includes('@')) ?? images[0];
     if (shared === undefined) return [];
     return services.map((service) => {
-      const own = withData.includes(service) ? ownImage(service) : undefined;
-      return [service, own ?? shared] as const;
+      const dataImage = withData.includes(service) ? ownImage(service) : undefined;
+      return [service, dataImage ?? shared] as const;
     });
   });
   return new Map(kept);
@@ -82,13 +86,13 @@ export function tagLines(
 ): string[] {
   // A preview doesn't know the digest of an image that is still to be pushed.
   const model = isResolved(news.model) ? (news.model as StackModel) : before.inputs.model;
-  const named = (services: readonly string[]): string[] =>
+  const withPublicImage = (services: readonly string[]): string[] =>
     services.filter((service) => !isSecret(['services', service, 'image']));
-  const all = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !tag.includes('@')) : [];
+  const movableTags = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !tag.includes('@')) : [];
   if (isPullAsked(before, news)) {
     return [
       'images: looking up all tags again (tasks are replaced if a tag has a newer image)',
-      ...named(all.flatMap(({ withData }) => withData)).map(
+      ...withPublicImage(movableTags.flatMap(({ withData }) => withData)).map(
         (service) => `services.${service}.image: has data, and is upgraded if its tag has a newer image`,
       ),
     ];
@@ -98,7 +102,7 @@ export function tagLines(
   const linesOf = (users: TagUsers): string[] => {
     const { services, withData } = users;
     const lines = (some: readonly string[], text: string): string[] =>
-      named(some).map((service) => `services.${service}.image: ${text}`);
+      withPublicImage(some).map((service) => `services.${service}.image: ${text}`);
     if (hasFailed(users, before)) {
       return withData.length === 0
         ? lines(services, 'its tag is looked up again, as a newer image may fix the failure')
@@ -109,9 +113,10 @@ export function tagLines(
     );
     return lines(joining, 'gets the image that the stack runs under this tag; to get a newer one, change `pull`');
   };
-  return all.flatMap(linesOf);
+  return movableTags.flatMap(linesOf);
 }
 
+/** True if a service with this tag has failed since the last successful deployment. */
 function hasFailed({ services }: TagUsers, { outputs: { failedServices = [] } }: Before): boolean {
   return services.some((service) => failedServices.includes(service));
 }

@@ -1,4 +1,7 @@
-/** Checks a stack that runs already, but isn't in the state. */
+/**
+ * Checks a stack that Pulumi is about to create, but that the swarm runs already, as after `docker stack deploy`. The
+ * deployment takes its services over, and must not harm them unless the user agrees.
+ */
 import { digestOf } from '../../../core/compose/objects/kept';
 import { mapValues } from '../../../core/records';
 import { nameInStack } from '../../../core/swarm/specs';
@@ -24,6 +27,7 @@ export async function takeOverStack(
     api.services(stackFilter(name), { signal: context.signal }),
   );
   if (services.length === 0 || !model) return false;
+  // No check is needed for services that a killed or failed run of this environment has created.
   const isContinued =
     firstContact.isContinued(context.urn) ||
     (await run.access.onManager(swarm, context, (manager) => isOnlyBegun(manager, name, context)));
@@ -33,19 +37,19 @@ export async function takeOverStack(
     const harms = stackHarms({ name, model, configDigests, isOwn: firstContact.isOwnSwarm }, running);
     assertHarmless(harms, `the stack ${name} was not changed`, context);
   }
-  const found = new Set(services.map(({ Spec }) => nameInStack(name, Spec)));
+  const existing = new Set(services.map(({ Spec }) => nameInStack(name, Spec)));
   const declared = Object.keys(model.services).sort();
-  const parts = [
+  const phrases = [
     listed(
       'takes over',
-      declared.filter((service) => found.has(service)),
+      declared.filter((service) => existing.has(service)),
     ),
     listed(
       'creates',
-      declared.filter((service) => !found.has(service)),
+      declared.filter((service) => !existing.has(service)),
     ),
   ];
-  context.info(parts.flat().join('; '));
+  context.info(phrases.flat().join('; '));
   return true;
 }
 

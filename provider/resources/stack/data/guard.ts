@@ -1,4 +1,7 @@
-/** Applies the guard for data (operations/data/guard.ts) to the stacks of a program. */
+/**
+ * Connects the resource Stack to the guard for data (operations/data/guard.ts). A stack's record of data exists twice:
+ * as a config in the swarm, and as a copy in Pulumi's state, which outlives the swarm.
+ */
 import { type Agreements } from '../../../../core/agreements';
 import { reportText, type Step } from '../../../../core/errors';
 import type { Inventory } from '../../../../core/swarm/data/inventory';
@@ -11,6 +14,7 @@ import { readRecords, removeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
 import type { OperationContext } from '../../../protocol/resource';
 
+/** Describes a change of a stack for the guard's refusals, with the command that repeats the change. */
 export function attemptedChange(
   stack: string,
   { step, outcome }: Omit<Step, 'subject'>,
@@ -21,7 +25,9 @@ export function attemptedChange(
 
 /**
  * Returns the swarm's record of a stack, or else the state's, with the policies of this run.
- * @param predecessors services of other stacks whose volumes the stack gets. Default: none
+ * @param stored the record from the state
+ * @param records the records in the swarm, by stack name
+ * @param predecessors services of other stacks whose volumes the stack gets; their entries are added. Default: none
  */
 export function currentRecord(
   stored: DataRecord,
@@ -29,7 +35,8 @@ export function currentRecord(
   predecessors: readonly string[] = [],
 ): DataRecord {
   const inSwarm = records.get(stored.stack)?.entries;
-  // The swarm's entries replace the stack's own. Only the state has the entries that it has got from deleted stacks.
+  // If the swarm has a record, it replaces the state's entries for the stack's own services. The entries that the stack
+  // has inherited from deleted stacks stay, as only the state has them.
   const ofState = stored.entries.filter(({ service }) => !inSwarm || !service.startsWith(`${stored.stack}_`));
   const inherited = [...records.values()].flatMap(({ entries }) =>
     entries.filter(({ service }) => predecessors.includes(service)),
@@ -37,15 +44,18 @@ export function currentRecord(
   return { ...stored, entries: [...(inSwarm ?? []), ...ofState, ...inherited] };
 }
 
-/** Says what `status` would say about the data, as plain Pulumi has no verdict. */
+/** Logs the findings that `status` would show about a stack's data. Only does so under plain Pulumi. */
 export function reportData(inventory: Inventory, context: OperationContext): void {
-  // The command's screen ends with these findings.
+  // Only the command's runs have `report`, and the command ends with these findings anyway.
   if (context.report) return;
   for (const finding of dataFindings(context.agreements, inventory))
     context[finding.severity === 'advice' ? 'info' : 'warn'](reportText(finding));
 }
 
-/** Moves the files of unnamed volumes to named ones, which outlast the stack, and removes its record. */
+/**
+ * Prepares the removal of a stack: moves the files of its unnamed volumes to named ones, which outlast the stack, and
+ * removes its record of data from the swarm.
+ */
 export async function secureBeforeRemoval(
   stored: DataRecord,
   access: DataAccess,

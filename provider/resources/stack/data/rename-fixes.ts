@@ -1,4 +1,8 @@
-/** Says how a user gets past the guard for renames (renames.ts). */
+/**
+ * Texts for the refusals of the guard for renames (renames.ts), which say how to keep the data or start without it. A
+ * "switch" is a service that would mount another volume than before at the same path, such as `store_data` instead of
+ * `shop_data` after its stack was renamed.
+ */
 import { messageOf, StepError } from '../../../../core/errors';
 import { environmentOf, isOfSeparateStack } from '../../../../core/state/urn';
 import type { StackOutlines } from '../../../../core/swarm/data/volumes/outline';
@@ -10,10 +14,15 @@ import {
 } from '../../../../core/swarm/data/volumes/switches';
 import type { OperationContext } from '../../../protocol/resource';
 
+/**
+ * Returns the command that lets services start on empty volumes.
+ * @param sources the volumes or folders whose data is given up
+ */
 export function overrideCommand({ agreements }: OperationContext, sources?: readonly string[]): string {
   return agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', agreements.upCommand, sources);
 }
 
+/** Returns the edits with which the services keep their data. */
 export function keepingFix(switches: readonly VolumeSwitch[], { urn }: OperationContext): string {
   const renamed = isOfSeparateStack(urn) ? switches.find(({ from, to }) => from.stack !== to.stack) : undefined;
   const byName = renamed ? `; or, if you have renamed the ComposeStack, give it \`name: '${renamed.from.stack}'\`` : '';
@@ -36,7 +45,10 @@ export function revealNames(switches: readonly VolumeSwitch[], context: Operatio
   context.reveal?.(names);
 }
 
-/** Returns the handler for a state that can't be read. */
+/**
+ * Returns the handler for a failure to read the state. It refuses the deployment, unless the user allows empty volumes:
+ * then it returns no stored stacks.
+ */
 export function unlessAllowed(stack: string, context: OperationContext): (error: unknown) => StackOutlines {
   return (error) => {
     if (context.agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return {};

@@ -1,9 +1,10 @@
 /**
- * Keeps a service that has data from starting on an empty volume after a rename. Only a guess can tell that a new
- * service succeeds an old one; a service that keeps its name is judged by operations/data/guard.ts.
+ * Keeps a service that has data from starting on an empty volume after a rename. The resource Stack asks this guard in
+ * a preview, and before each deployment and removal. Only a guess can tell that a new service succeeds an old one; a
+ * service that keeps its name is judged by operations/data/guard.ts.
  *
  * For example, the stack `shop` is renamed to `store`, so its database would mount `store_data` instead of `shop_data`.
- * `findSwitches` pairs the two volumes, and the guard checks both on the nodes:
+ * Such a pair of mounts is a "switch". `findSwitches` finds it, and the guard checks both volumes on the nodes:
  * - Only `shop_data` has files: the run is refused.
  * - `store_data` has files, as after a copy: the run continues, and the database starts on the node with those files.
  * - Neither has files: the run continues, unless a node can't be asked. That node might have the data.
@@ -61,7 +62,7 @@ import { overrideCommand, keepingFix, revealNames, unlessAllowed } from './renam
 /** The deployment or removal of a stack. */
 interface Change {
   inputs: StackInputs;
-  /** Of all stacks with a service that is no longer declared. */
+  /** The records of data of all stacks with a service that is no longer declared. */
   records: readonly DataRecord[];
   step: string;
   outcome: string;
@@ -78,25 +79,29 @@ export class RenameGuard {
   async warn(news: PreviewInputs<StackInputs>, old: StackInputs | undefined, context: OperationContext): Promise<void> {
     const { name, clusterId } = news;
     if (!isResolved(name) || !isResolved(clusterId)) return;
-    const own: StackOutlines = old ? { [name]: outlineOf(name, old.model) } : {};
-    const known = volumesIn(own[name]);
-    if (volumesIn(this.declared[name]).every((volume) => known.includes(volume))) return;
-    const others = await this.storedBeside({ clusterId, round: getResolved(news.round) }, context).catch(
+    const oldOutline: StackOutlines = old ? { [name]: outlineOf(name, old.model) } : {};
+    const oldVolumes = volumesIn(oldOutline[name]);
+    if (volumesIn(this.declared[name]).every((volume) => oldVolumes.includes(volume))) return;
+    const storedOutlines = await this.storedBeside({ clusterId, round: getResolved(news.round) }, context).catch(
       (error: unknown) => {
         context.warn(`could not check whether new volumes replace the volumes of another stack: ${messageOf(error)}`);
         return {};
       },
     );
-    const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
-    for (const one of switches.filter(({ to }) => to.stack === name)) {
-      revealNames([one], context);
-      const result = context.agreements.allowsStartWithout(one.from.volume)
+    const switches = switchesToNewVolumes(
+      { ...storedOutlines, ...oldOutline },
+      this.declared,
+      getResolved(news.volumes),
+    );
+    for (const switched of switches.filter(({ to }) => to.stack === name)) {
+      revealNames([switched], context);
+      const result = context.agreements.allowsStartWithout(switched.from.volume)
         ? 'that is allowed in this run'
-        : `\`up\` refuses that, unless ${one.to.volume} has data already`;
+        : `\`up\` refuses that, unless ${switched.to.volume} has data already`;
       context.warn(
         withFix(
-          `${describeSwitch(one)}; ${result}`,
-          `${keepingFix([one], context)}; to start empty: ${overrideCommand(context, [one.from.volume])}`,
+          `${describeSwitch(switched)}; ${result}`,
+          `${keepingFix([switched], context)}; to start empty: ${overrideCommand(context, [switched.from.volume])}`,
         ),
       );
     }
@@ -128,25 +133,27 @@ export class RenameGuard {
     ];
     const needsState = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
     const stored = needsState ? await this.storedBeside(inputs, context).catch(unlessAllowed(name, context)) : {};
-    const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
-    const switches = this.switchesOf(inputs, only(running, isOwn), records);
+    const isOfProgram = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
+    const switches = this.switchesOf(inputs, only(running, isOfProgram), records);
     const change = { inputs, records, step: 'deploying it', outcome: 'nothing was changed' };
     await this.guard(switches, change, snapshot, context);
 
+    // A service that was removed by hand no longer runs, but its stack's record still says where its data is.
     const removedByHand = records
       .filter(({ stack }) => stack !== name)
       .flatMap((record) => this.undeclaredEntriesIn(record))
       .filter(({ service, source }) => newSources.includes(source) && !serviceNamed(service, snapshot));
     return [
-      ...writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name),
+      ...writers.filter(({ Spec }) => isOfProgram(stackOf(Spec))).map(({ Spec }) => Spec.Name),
       ...removedByHand.map(({ service }) => service),
     ];
   }
 
   /**
-   * Returns the volumes that a stack gets from stacks whose swarm is gone. Their records are in no swarm, and encrypted in
-   * the exported state, so each declared volume counts as data.
-   * @param replaced names of the stacks that it replaces
+   * Returns entries for the record of data: one for each volume that the stack gets from a stack whose swarm is gone.
+   * The real records of such stacks can't be read, as they are in no swarm, and encrypted in the exported state. So
+   * each volume that they declared counts as having data.
+   * @param replaced names of the stacks that this stack replaces
    */
   async lostVolumes(inputs: StackInputs, replaced: readonly string[], context: OperationContext): Promise<DataEntry[]> {
     const wanted = volumesIn(outlineOf(inputs.name, inputs.model));
@@ -186,16 +193,19 @@ export class RenameGuard {
     await this.guard(switches, change, snapshot, context);
   }
 
-  /** Refuses a change after which a renamed service would miss its data. Otherwise leads that service to its data. */
+  /**
+   * Refuses a change after which a renamed service would miss its data. Otherwise labels the nodes with that data, so
+   * that the service starts there.
+   */
   private async guard(
     switches: readonly VolumeSwitch[],
     change: Change,
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<void> {
-    const found = await this.assertFilled(switches, change, snapshot, context);
+    const filledNodes = await this.assertFilled(switches, change, snapshot, context);
     await this.checkSuccessors(change, snapshot, context);
-    await this.labelLiveCopies(change.inputs, found, snapshot, context);
+    await this.labelLiveCopies(change.inputs, filledNodes, snapshot, context);
   }
 
   /** Lists the services of other stacks that write to these volumes or folders, and that the program no longer has. */
@@ -221,8 +231,8 @@ export class RenameGuard {
   }
 
   /**
-   * Returns the stacks in the state. Returns none without a list of all declared stacks, as a stack that Pulumi hasn't
-   * checked yet would look removed.
+   * Returns the outlines of the stacks in the state. Returns none if the program has sent no list of all its stacks, as
+   * a stack that Pulumi hasn't checked yet would then look removed.
    */
   private async storedBeside(
     { clusterId, round }: Pick<StackInputs, 'clusterId' | 'round'>,
@@ -244,8 +254,8 @@ export class RenameGuard {
   }
 
   /**
-   * Judges the new services of other stacks that get this stack's data. Their own deployment would refuse them only after
-   * the old services are gone.
+   * Runs the guard for data on the new services of other stacks that get this stack's data, and throws its refusal.
+   * Their own deployment would refuse them only after the old services are gone.
    */
   private async checkSuccessors(
     { inputs, records, ...step }: Change,
@@ -263,7 +273,7 @@ export class RenameGuard {
       if (stack === inputs.name || specs.length === 0) continue;
       const touched = new Set(specs.map(({ Name }) => Name));
       const logins = await access.onManager((manager) => loginsFor(manager, inputs.registries ?? {}, context));
-      // The deployment of the other stack has the warnings.
+      // Warnings are dropped here, as the deployment of the other stack shows them.
       const quiet = { ...context, warn: (): void => undefined };
       await DataGuard.check(
         { record: { stack, policies, entries }, snapshot, specs, touched, logins, attempted },
@@ -306,23 +316,24 @@ export class RenameGuard {
       nodes,
       switches.flatMap(({ from, to }) => [from, to].map(placeOf)),
     );
-    const unknown = nodes.filter(({ ID }) => !reader.disks.has(ID));
-    const filledOn = (use: ServiceMount): ApiNode[] =>
-      nodes.filter((node) => !unknown.includes(node) && mayHaveFiles(placeOf(use), reader.disks.get(node.ID)));
+    const unreadNodes = nodes.filter(({ ID }) => !reader.disks.has(ID));
+    const filledOn = (mount: ServiceMount): ApiNode[] =>
+      nodes.filter((node) => !unreadNodes.includes(node) && mayHaveFiles(placeOf(mount), reader.disks.get(node.ID)));
     const unnamed = records.flatMap(({ entries }) => entries).filter(({ kind }) => kind === 'unnamed');
-    const mayHaveData = (use: ServiceMount): boolean =>
-      filledOn(use).length > 0 ||
-      unknown.length > 0 ||
-      unnamed.some(({ service, path }) => service === serviceNameOf(use) && isWithin(path, use.target));
-    // The service follows the live copy, even if only an old copy is left.
-    const isFilled = (use: ServiceMount): boolean => {
-      const live = liveNodes(use.volume, snapshot);
-      return filledOn(use).some((node) => live.length === 0 || live.includes(node));
+    const mayHaveData = (mount: ServiceMount): boolean =>
+      filledOn(mount).length > 0 ||
+      unreadNodes.length > 0 ||
+      unnamed.some(({ service, path }) => service === serviceNameOf(mount) && isWithin(path, mount.target));
+    // If the new volume has a live copy, only files in that copy count: the service starts on its node, even if only an
+    // old copy on another node has files.
+    const isFilled = (mount: ServiceMount): boolean => {
+      const live = liveNodes(mount.volume, snapshot);
+      return filledOn(mount).some((node) => live.length === 0 || live.includes(node));
     };
     const losses = switches.filter(({ from, to }) => !isSameService(from, to) && mayHaveData(from) && !isFilled(to));
     if (losses.length > 0) {
       revealNames(losses, context);
-      const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
+      const doubt = unreadNodes.length > 0 ? [`the volumes on ${nodesText(unreadNodes)} could not be checked`] : [];
       const loss = {
         cause: [...losses.map(describeSwitch), ...doubt].join('; '),
         fix: keepingFix(losses, context),
@@ -335,26 +346,27 @@ export class RenameGuard {
 
   /**
    * Labels the nodes that have the volumes which services are about to get, so that even unpinned services start there.
-   * @param found the nodes on which the new volumes have files; a volume may not have been mounted yet
+   * @param filledNodes the nodes on which the new volumes have files; a volume may not have been mounted yet
    */
   private async labelLiveCopies(
     inputs: StackInputs,
-    found: LabelledNodes,
+    filledNodes: LabelledNodes,
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<void> {
-    const isOwn = ({ Spec }: ApiService): boolean => stackOf(Spec) === inputs.name;
-    const others = Object.entries(this.declared).filter(([stack]) => stack !== inputs.name);
-    const wanted = others.flatMap(([, outline]) => volumesIn(outline));
-    const going = snapshot.services.filter((service) => isOwn(service) && !this.isDeclared(service));
-    // The only record of where these are is the pin of a service that is about to go.
-    const passedOn = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
+    const isOfStack = ({ Spec }: ApiService): boolean => stackOf(Spec) === inputs.name;
+    const otherStacks = Object.entries(this.declared).filter(([stack]) => stack !== inputs.name);
+    const wanted = otherStacks.flatMap(([, outline]) => volumesIn(outline));
+    const undeclared = snapshot.services.filter((service) => isOfStack(service) && !this.isDeclared(service));
+    // The volumes that pass from a removed service of this stack to another stack. Their nodes get the label now, as
+    // only the pin of the removed service says where they are.
+    const passedOn = localNames(undeclared.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
       (volume) =>
         wanted.includes(volume) &&
-        !snapshot.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
+        !snapshot.services.some((service) => !isOfStack(service) && mounts(service.Spec, volume)),
     );
     const labels = new Map<string, readonly Pick<ApiNode, 'ID'>[]>();
-    for (const [volume, nodes] of found) {
+    for (const [volume, nodes] of filledNodes) {
       const isLocated = isFolder(volume) || liveNodes(volume, snapshot).length > 0;
       if (!isLocated) labels.set(liveLabel(volume), nodes);
     }
@@ -377,8 +389,8 @@ function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: Stac
 
 /** Returns the volumes and folders that no running service of the stack mounts. */
 function notMountedYet(sources: readonly string[], stack: string, { services }: SwarmSnapshot): string[] {
-  const own = services.filter(({ Spec }) => stackOf(Spec) === stack);
-  const mounted = own.flatMap(({ Spec }) => mountsIn(Spec).map((mount) => placeIn(mount)?.source));
+  const stackServices = services.filter(({ Spec }) => stackOf(Spec) === stack);
+  const mounted = stackServices.flatMap(({ Spec }) => mountsIn(Spec).map((mount) => placeIn(mount)?.source));
   return sources.filter((source) => !mounted.includes(source));
 }
 

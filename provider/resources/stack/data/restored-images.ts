@@ -1,4 +1,8 @@
-/** Gives the services of a restore the images that wrote their backups (core/swarm/data/restore/images.ts). */
+/**
+ * In a run that restores an environment from its backups, gives each new service the image that wrote its backup
+ * (core/swarm/data/restore/images.ts). For example, `postgres:latest` was version 17 then, and is 18 now. The service
+ * gets the digest of 17, as 18 can't read the data.
+ */
 import { normalImage } from '../../../../core/compose/image';
 import { StepError } from '../../../../core/errors';
 import { isHttpsStack } from '../../../../core/https/sites';
@@ -13,7 +17,9 @@ import { type Deployment } from '../deployment';
 import { storageIn } from '../tags';
 
 /**
- * @param services names in the compose file of those that have no image yet
+ * Returns the images by the services' names in the compose file. A service without an entry gets its image as usual.
+ * @param services names in the compose file of the services that have no image yet
+ * @param restored the backups that this run has restored; empty in any other run
  * @param whyMissing returns why an image can't be had; undefined if it can
  * @throws StepError if a service can't get its image
  */
@@ -38,7 +44,9 @@ export async function restoredImages(
     const backups = backupsOf(declared, restored);
     if (backups.length === 0) continue;
     const former = formerImage(declared, backups, digests);
-    const choice = chooseImage(declared, former, former?.includes('@') ? await whyMissing(former) : undefined);
+    // Only an image with a digest is looked for.
+    const pullFailure = former?.includes('@') ? await whyMissing(former) : undefined;
+    const choice = chooseImage(declared, former, pullFailure);
     if (choice.image) images.set(key, choice.image);
     if (choice.warning) context.warn(choice.warning);
     if (choice.refusal) refusals.push(choice.refusal);

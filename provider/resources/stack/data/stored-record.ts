@@ -35,8 +35,11 @@ export function storedEntries({ outputs }: ExistingStack): DataEntry[] {
 }
 
 /**
- * A stack is updated for its record alone if that needs a survey or is missing from the swarm, if the user gives up
- * data that may be missing, or if the options of its backups change.
+ * Returns the changes for which Pulumi has to update a stack even if no service changes. That is so if:
+ * - the options of its backups change,
+ * - nobody has looked for its data on the nodes yet, as after an upgrade of this package (survey.ts),
+ * - the swarm has lost its record, or
+ * - the user gives up data that one of its idle services may miss.
  */
 export function recordChanges(
   old: ExistingStack,
@@ -51,8 +54,9 @@ export function recordChanges(
 }
 
 /**
- * Lists the jobs and the services without replicas that have data, if the user agrees to empty starts. Other services get
- * the agreement when their tasks start, if only by `restart`.
+ * Lists the "idle" services whose data the user gives up in this run: jobs, and services without replicas. They may
+ * start no task in this run, so the agreement has to be applied to their record. Other services get the agreement when
+ * their tasks start, if only by `restart`.
  */
 export function idleServicesToAccept(old: ExistingStack, agreements: Agreements): string[] {
   const givenUp = storedEntries(old).filter(({ source }) => agreements.allowsStartWithout(source));

@@ -1,4 +1,7 @@
-/** Records the data of a stack that doesn't change, and pins its services to it, as after an upgrade. Restarts no task. */
+/**
+ * The update of a stack whose services don't change, but whose record of data has to be written, as after an upgrade of
+ * this package. It looks for the data on the nodes, pins the services to it, and records it. It restarts no task.
+ */
 import { changeRefusal } from '../../../../core/errors';
 import { joinCauses } from '../../../../core/swarm/cause';
 import { describeMissing } from '../../../../core/swarm/data/describe';
@@ -26,7 +29,12 @@ import { createSubfolders } from '../../../../operations/data/secure';
 import { type OperationContext } from '../../../protocol/resource';
 import { currentRecord, reportData } from './guard';
 
-/** @param idle names of the services whose missing data is given up, if the agreement covers it */
+/**
+ * Returns the new record.
+ * @param stored the record from the state
+ * @param idle names of jobs and services without replicas. If the user gives up all the data that such a service
+ * misses, the record accepts that loss
+ */
 export async function surveyData(
   stored: DataRecord,
   idle: readonly string[],
@@ -46,7 +54,7 @@ export async function surveyData(
   const accepted = idle.filter((name) => isLossAgreed(name, inventory, agreements));
   for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
     context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
-  // A volume that was created again may lack the subfolder for an image's `VOLUME`.
+  // Creates the subfolders for the `VOLUME`s of their images, which a volume that was created again may lack.
   for (const service of inventory.services.filter(({ Spec }) => accepted.includes(Spec.Name)))
     await createSubfolders(service.Spec, homesOf(service, inventory), reader, logins, context);
   const recorded = await recordData(record, { isAccepted: (name) => accepted.includes(name) }, onManager, reader);
@@ -55,7 +63,7 @@ export async function surveyData(
 }
 
 /**
- * Pins the services that lack a pin to the nodes on which they have run. Jobs get theirs with their next change.
+ * Pins the services that lack a pin to the nodes on which they have run. Jobs get their pins with their next change.
  * @throws StepError (`refused`) if the record has a service's data on another node
  */
 async function pinInPlace(
@@ -68,15 +76,15 @@ async function pinInPlace(
   const specs = services.map(({ Spec }) => withNodeStorage(Spec, findNodeStorage(Spec, inventory)));
   const copies = new Map([...disks].map(([id, { volumes }]) => [id, volumes]));
   const { placements } = planPins({ name: record.stack, specs, policies: record.policies, disks }, swarm, copies);
-  const due = placements.filter((placement) => isDue(placement, inventory));
-  const contradictions = due.flatMap((placement) => describeContradictions(placement, inventory, agreements));
+  const newPins = placements.filter((placement) => canPinWithoutMove(placement, inventory));
+  const contradictions = newPins.flatMap((placement) => describeContradictions(placement, inventory, agreements));
   if (contradictions.length > 0) {
     const work = { subject: `stack ${record.stack}`, step: 'pinning its services', outcome: 'no service was changed' };
     throw changeRefusal({ ...work, ...joinCauses(contradictions) });
   }
-  const labels = [...labelsOfPlacements(specs, due)].filter(([, nodes]) => nodes.length > 0);
+  const labels = [...labelsOfPlacements(specs, newPins)].filter(([, nodes]) => nodes.length > 0);
   await labelNodes(onManager, new Map(labels), context);
-  for (const { spec, volumes, nodes, running } of due) {
+  for (const { spec, volumes, nodes, running } of newPins) {
     context.info(`${spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
     const pin: Pin = { kind: 'pinned', hostnames: nodes.map(nameOf) };
     await changeService(onManager, running.ID, context, (now) =>
@@ -86,7 +94,7 @@ async function pinInPlace(
 }
 
 /** True if a pin is new, and leads to all the nodes on which its service has run, so that no task has to move. */
-function isDue(placement: Placement, inventory: Inventory): placement is Required<Placement> {
+function canPinWithoutMove(placement: Placement, inventory: Inventory): placement is Required<Placement> {
   const { spec, nodes, running } = placement;
   if (!running || !mayBeRescheduled(spec)) return false;
   const isPinned = pinOf(running.Spec)?.kind === 'pinned';

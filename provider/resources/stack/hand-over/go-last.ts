@@ -1,6 +1,7 @@
 /**
- * Lets a stack go last that takes services away from behind a site, as in a rename. The site is down from then until the proxies
- * follow, and Pulumi doesn't get to them after a failure.
+ * Makes a stack wait for all other running releases if it removes services that a site leads to, as when `shop` is
+ * renamed to `store`. The site is down from that removal until the HTTPS proxies are deployed, and Pulumi doesn't
+ * deploy them after any stack has failed. So the removal only starts once the other releases have succeeded.
  */
 import type { ApiService } from '../../../../core/docker/types';
 import { StepError } from '../../../../core/errors';
@@ -11,14 +12,21 @@ import { type Observation, pollUntilDone } from '../../../../operations/access/w
 import type { OperationContext } from '../../../protocol/resource';
 import type { RunParts } from '../../../run/run';
 
-/** True if a site leads to the stack of one of the `leaving` services. */
+/**
+ * True if a site leads to the stack of one of the `leaving` services.
+ * @param leaving the services of other stacks that the release would remove
+ * @param services all services of the swarm
+ */
 export function cutsOffSite(leaving: readonly ApiService[], services: readonly ApiService[]): boolean {
   const targets = routesAmong(services).map(({ service }) => service);
   const stacks = services.filter(({ Spec }) => targets.includes(Spec.Name)).map(({ Spec }) => stackOf(Spec));
   return leaving.some(({ Spec }) => stacks.includes(stackOf(Spec)) && !isInterimService(Spec));
 }
 
-/** Waits for the releases that are running, which have their own time limits. @throws StepError if a stack has failed */
+/**
+ * Waits for the releases that are running. The wait has no time limit, as those releases have their own.
+ * @throws StepError if a stack has failed
+ */
 export async function goLast(
   stack: string,
   { handOver, failures }: RunParts<'failures' | 'handOver'>,

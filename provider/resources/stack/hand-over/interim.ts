@@ -1,4 +1,11 @@
-/** Keeps, takes and ends the interim ports and services of stacks (core/https/interim.ts). */
+/**
+ * Keeps a stack reachable until the HTTPS proxies, which are deployed after it, serve its new sites
+ * (core/https/interim.ts). For that, a stack may keep two things that it no longer declares:
+ * - An "interim port": `web` gives up port 80 and gets a site, but publishes 80 until the proxies take that port.
+ * - An "interim service": `web` is renamed, but stays beside its successor while the site still leads to it.
+ *
+ * A stack's own deployment plans and marks them. The class `Interims` ends them, mostly when the proxies are deployed.
+ */
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError } from '../../../../core/errors';
 import {
@@ -28,7 +35,10 @@ import { readStack } from '../../../../operations/services/view';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
 
-/** `found` and `current` are the stack and its release before the deployment. */
+/**
+ * Returns the specs with their interim ports, and the names of the services that stay as interim services. `found` and
+ * `current` are the stack and its release before the deployment.
+ */
 export function interimPlanOf(
   specs: ServiceSpec[],
   { found, current }: { found: StackView; current?: Release },
@@ -36,7 +46,8 @@ export function interimPlanOf(
   { firstContact: { declaredStacks: stacks, declaredRoutes: declared = [] } }: RunParts<'firstContact'>,
 ): InterimPlan {
   if (declared.length === 0) return { specs, services: [] };
-  // Proxies whose first release has failed stay for their logs.
+  // Routes only count as served if a proxy runs. The proxy's service may exist without one, as it stays for its logs
+  // after a failed first release.
   const proxy = serviceNamed(`${HTTPS_STACK}_${PROXY_SERVICE}`, swarm);
   const isServing = swarm.tasks.some(({ ServiceID, Status }) => ServiceID === proxy?.ID && Status.State === 'running');
   const served = isServing ? routesAmong(swarm.services) : [];
@@ -78,7 +89,7 @@ export class Interims implements PortLender {
   /** Frees the interim ports that these services of a stack publish. */
   async take(stack: string, specs: readonly ServiceSpec[]): Promise<void> {
     if (!specs.some(({ EndpointSpec }) => EndpointSpec?.Ports?.length)) return;
-    // An interim service makes way as a predecessor.
+    // Interim services are left out here: the release removes them itself, as predecessors (predecessors.ts).
     const isInTheWay = (other: ServiceSpec): boolean =>
       stackOf(other) !== stack && !isInterimService(other) && specs.some((spec) => needsPortOf(other, spec));
     await this.end(isInTheWay, (spec) => this.taken.push(spec));
@@ -91,7 +102,7 @@ export class Interims implements PortLender {
   async giveBack(stack: string, created: ReadonlySet<string>): Promise<string[]> {
     const lines: string[] = [];
     for (const former of this.taken.splice(0)) {
-      // A new service that has failed would stay for its logs.
+      // First removes the new services that have the port. After a failure they would otherwise stay, for their logs.
       const isInTheWay = ({ Spec }: ApiService): boolean => created.has(Spec.Name) && needsPortOf(former, Spec);
       try {
         await this.access.onManager((manager) => pruneServices(manager, stack, isInTheWay, this.context));
@@ -105,14 +116,18 @@ export class Interims implements PortLender {
     return lines;
   }
 
-  /** Removes the chosen interim services, and the interim ports of the other chosen services. Leaves those of other holders. */
+  /**
+   * Removes the chosen interim services, and the interim ports of the other chosen services. Only changes services of
+   * this environment, and none of another guest or of the owner.
+   */
   async end(isChosen: (spec: ServiceSpec) => boolean, onEnd?: (spec: ServiceSpec) => void): Promise<void> {
     const { access, context } = this;
-    // Pulumi deletes the claims of a service's ports at the same time.
+    // One call at a time: each port of a service has a Claim resource, whose deletion calls this, and Pulumi deletes
+    // them all at once.
     await this.run.access.mutexes.get('interim ports').run(context.signal, async () => {
       const services = await access.onManager(({ api }) => api.services({}, context));
-      const own = services.filter(({ Spec }) => guestOf(Spec) === this.run.access.guest);
-      for (const service of own.filter(({ Spec }) => isChosen(Spec))) {
+      const ownServices = services.filter(({ Spec }) => guestOf(Spec) === this.run.access.guest);
+      for (const service of ownServices.filter(({ Spec }) => isChosen(Spec))) {
         if (isInterimService(service.Spec)) await this.remove(service);
         else if (interimPorts(service.Spec).length > 0) await this.change(service.Spec, withoutInterimPorts);
         onEnd?.(service.Spec);
@@ -120,13 +135,14 @@ export class Interims implements PortLender {
     });
   }
 
-  /** Swarm replaces the tasks of a service whose ports change. */
+  /** Changes the ports of a service. That is done as a restart, as swarm replaces the tasks for it. */
   private async change(spec: ServiceSpec, change: (now: ServiceSpec) => ServiceSpec): Promise<void> {
     const stack = stackOf(spec) ?? '';
     const settings = this.run.stacks.settingsSoFar.get(stack);
     const restart = { stack, names: [spec.Name], registries: settings?.registries, limits: settings, change };
     await restartServices(restart, this.access, this.context).catch((error: unknown) => {
-      // The current stack may have changed already, so this must not pass for a refusal of that stack.
+      // Turns a refusal into a failure. A refusal would tell the caller that its own stack is unchanged, but that stack
+      // may have changed already.
       if (!(error instanceof StepError) || error.code !== 'refused') throw error;
       throw new StepError({
         ...error.parts,

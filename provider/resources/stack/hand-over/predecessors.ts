@@ -1,6 +1,7 @@
 /**
- * Finds the services of other stacks that make way for a stack. Its release removes them as late as it can, and creates them
- * again if it fails.
+ * Finds the "predecessors" of a stack that is about to be deployed: the services of other stacks that have one of its
+ * ports or volumes, and are no longer declared. For example, after `shop` is renamed to `store`, `shop_web` still
+ * publishes port 8080. The release of `store` removes it as late as it can, and creates it again if the release fails.
  */
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError } from '../../../../core/errors';
@@ -12,6 +13,7 @@ import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
 
+/** The stack that is deployed. Its `claims` name what only one stack can use, such as `port 8080/tcp`. */
 export type Successor = Pick<StackInputs, 'name'> & Partial<Pick<StackInputs, 'clusterId' | 'claims' | 'round'>>;
 
 export class Predecessors {
@@ -33,6 +35,10 @@ export class Predecessors {
     return holders.filter((_, index) => haveLeft[index]);
   }
 
+  /**
+   * True for an interim service of another stack (interim.ts), and for a service of a stack that was removed from the
+   * program. False for a service that was deployed by hand, or by another environment.
+   */
   private async hasLeft(spec: ServiceSpec): Promise<boolean> {
     const stack = stackOf(spec);
     const { stacks, handOver } = this.run;
@@ -40,9 +46,11 @@ export class Predecessors {
     const { urn } = this.context;
     if (guestOf(spec) !== this.run.access.guest) return false;
     if (isInterimService(spec) && stack !== name) return true;
+    // Without the list of all declared stacks, a stack that Pulumi hasn't checked yet would look removed.
     if (stack === undefined || stacks.has(stack) || !stacks.isCompleteFor(urn)) return false;
     if (handOver.replacedBy(name).includes(stack)) return true;
-    // After a failed run the claims have already moved. Only the state then tells the stack from one deployed by hand.
+    // The Claim resources only show the replacement in the run in which they move. After a failed run, only the state
+    // tells a removed stack from one that was deployed by hand.
     const stored = await this.stored.beside(urn, clusterId, round).catch((error: unknown) => {
       throw new StepError({
         subject: `stack ${name}`,

@@ -1,4 +1,7 @@
-/** Reads the running services of a stack. */
+/**
+ * Reads the running services and networks of a stack as fingerprints. A deployment stores them in the output
+ * `deployed`, and a refresh compares them with that output to find drift.
+ */
 import { type StackModel } from '../../../../core/compose/model';
 import { networksOf } from '../../../../core/compose/swarm-spec';
 import { type EngineApi } from '../../../../core/docker/engine-api';
@@ -23,9 +26,10 @@ export function networkOf(key: string): string | undefined {
 }
 
 /**
- * Returns fingerprints of the stack's services, by their names in the compose file, and of its own networks, by
- * `network` and their names in the swarm. Empty if the stack has no services.
- * @param asDeclared true to leave out interim ports and services, which the proxies' deployment ends. Default: false
+ * Returns fingerprints of the stack's services and of its own networks. A service's key is its name in the compose
+ * file, such as `web`; a network's key is like `network shop_default`. Empty if the stack has no services.
+ * @param asDeclared true to leave out the old ports and services that only stay until the HTTPS proxies are deployed
+ * (../hand-over/interim.ts). Default: false
  */
 export async function observeStack(
   api: EngineApi,
@@ -36,10 +40,10 @@ export async function observeStack(
   const { services: all, networks, networkNames } = await listServices(api, name, signal);
   const services = asDeclared ? all.filter(({ Spec }) => !isInterimService(Spec)).map(withDeclaredPorts) : all;
   if (services.length === 0) return {};
-  const own = model ? networksOf(model, name).own : [];
+  const ownNetworks = model ? networksOf(model, name).own : [];
   const prints = [
     ...services.map(({ Spec }) => [nameInStack(name, Spec), declaredPrint(Spec, networkNames)] as const),
-    ...own.flatMap(({ Name, IPAM }) => {
+    ...ownNetworks.flatMap(({ Name, IPAM }) => {
       const network = networks.find((one) => one.Name === Name);
       return network ? [[networkKey(network), fingerprintNetwork(network, IPAM !== undefined)] as const] : [];
     }),
@@ -47,13 +51,19 @@ export async function observeStack(
   return Object.fromEntries(prints.sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-/** Returns a service's fingerprint without the marks that a volume move or a drain sets. A lost pin does count as drift. */
+/**
+ * Returns a service's fingerprint without the constraints, labels and mounts that this package adds, as for a volume
+ * move or a drain. It only notes whether the service is pinned, so that a lost pin counts as drift.
+ */
 function declaredPrint(spec: ServiceSpec, networkNames: ServicesView['networkNames']): Fingerprint {
   const print = fingerprintService(withoutMarks(spec), networkNames);
   return pinOf(spec)?.kind === 'pinned' ? { ...print, pinned: 'true' } : print;
 }
 
-/** A service gets a pin between deployments when its data is found or secured, which is no drift. */
+/**
+ * Leaves out the pins that the services didn't have after the last deployment. A new pin is no drift: a service gets
+ * one between deployments when its data is found or secured.
+ */
 export function withoutNewPins(
   observed: Record<string, Fingerprint>,
   deployed: Record<string, Fingerprint> = {},

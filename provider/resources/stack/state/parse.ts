@@ -1,4 +1,8 @@
-/** Parses the compose file of a stack, of which parts may be unknown or secret. */
+/**
+ * Parses the compose file of a stack into its "model", for `check`. Inputs such as variables may be secret, or unknown
+ * in a preview. This file finds the paths of the model that depend on them, so that only these become secret or
+ * unknown.
+ */
 import { outermost } from '../../../../core/compose/flow';
 import { isPublic } from '../../../../core/compose/hidden-values';
 import { ANY_FILE, envFileName, isEnvFileName } from '../../../../core/compose/load/reading';
@@ -43,9 +47,9 @@ const PLACEHOLDER = '?';
 const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
 
 /**
- * Parses inputs that may contain unknown values. Each of these is replaced by a placeholder, and the parser tracks which
- * parts of the model depend on it. Those parts become unknown again; parts that depend on a secret become secret.
- * For example, with an unknown variable `TAG` in `image: shop:${TAG}`, only that service's image is unknown.
+ * Parses inputs that may contain unknown values. Each of these is replaced by a placeholder, and the parser tracks
+ * which fields of the model depend on it. Those fields become unknown again; fields that depend on a secret become
+ * secret. For example, with an unknown variable `TAG` in `image: shop:${TAG}`, only that service's image is unknown.
  * @param secretPaths paths of the secrets in the inputs
  */
 export function parseDeclared(
@@ -62,17 +66,19 @@ export function parseDeclared(
   const { model, problems, warnings, hiddenValues } = parsed;
   if (!model) return { problems, warnings, secretPaths: wholeModelIfSecret };
 
-  const unknownPlaces = parsed.dependents(input.unknown);
-  const secretPlaces = secretPlacesOf(namesAt(secretPaths, declared), parsed);
-  const served = declared.sites === UNKNOWN ? [] : Object.keys(declared.sites ?? {});
-  const final = getResolved(declared.startFirst) ? withStartFirst(model, served) : model;
+  const unknownModelPaths = parsed.dependents(input.unknown);
+  const secretModelPaths = modelPathsOfSecrets(namesAt(secretPaths, declared), parsed);
+  const servicesWithSites = declared.sites === UNKNOWN ? [] : Object.keys(declared.sites ?? {});
+  const final = getResolved(declared.startFirst) ? withStartFirst(model, servicesWithSites) : model;
   const isUnknown = (section: string, key: string): boolean =>
-    unknownPlaces.some((place) => place.length <= 2 && overlap(place, [section, key]));
+    unknownModelPaths.some((modelPath) => modelPath.length <= 2 && overlap(modelPath, [section, key]));
   return {
     problems,
     warnings,
-    model: withUnknowns(final, unknownPlaces),
-    secretPaths: hasSecretFile ? wholeModelIfSecret : secretPlaces.map((place) => place.reduce(childPath, 'model')),
+    model: withUnknowns(final, unknownModelPaths),
+    secretPaths: hasSecretFile
+      ? wholeModelIfSecret
+      : secretModelPaths.map((modelPath) => modelPath.reduce(childPath, 'model')),
     hiddenValues,
     complete: { model, isUnknown },
   };
@@ -128,11 +134,14 @@ export function parseResolved(declared: Declared): ParsedCompose {
   return parseCompose(composeOf(declared));
 }
 
-/** Returns the places of the model that depend on secrets. */
-function secretPlacesOf(names: readonly string[], { dependents }: ParsedCompose): string[][] {
+/**
+ * Returns the paths of the model that depend on these secret inputs. A value from a `.env` file stays public in a
+ * service's image, ports and replicas.
+ */
+function modelPathsOfSecrets(names: readonly string[], { dependents }: ParsedCompose): string[][] {
   return outermost([
     ...dependents(names.filter((name) => !isEnvFileName(name))),
-    ...dependents(names.filter(isEnvFileName)).filter((place) => !isPublic(place)),
+    ...dependents(names.filter(isEnvFileName)).filter((modelPath) => !isPublic(modelPath)),
   ]);
 }
 
@@ -165,6 +174,7 @@ function isUnknownAt(compose: Value, path: PropertyPath): boolean {
   return at === UNKNOWN;
 }
 
+/** Returns the overrides with placeholders for their unknown values, and the parser's names for those values. */
 function knownOverrides(overrides: Record<string, WithUnknowns<ServiceOverride>>): {
   known: Record<string, ServiceOverride>;
   unknown: string[];
@@ -194,13 +204,13 @@ function namesAt(paths: ReadonlySet<PropertyPath>, declared: PreviewInputs<Decla
   });
 }
 
-/** Returns a copy of the model that is unknown at these places. */
-function withUnknowns(model: StackModel, places: readonly string[][]): WithUnknowns<StackModel> {
-  if (places.length === 0) return model;
+/** Returns a copy of the model that is unknown at these paths. */
+function withUnknowns(model: StackModel, modelPaths: readonly string[][]): WithUnknowns<StackModel> {
+  if (modelPaths.length === 0) return model;
   const root = { model: structuredClone(model) as unknown };
-  for (const place of places) {
+  for (const modelPath of modelPaths) {
     let at: Record<string | number, unknown> = root;
-    const keys = ['model', ...place];
+    const keys = ['model', ...modelPath];
     for (const [index, key] of keys.entries()) {
       const inner = at[key];
       if (index === keys.length - 1 || !isRecordOrList(inner)) {

@@ -43,11 +43,14 @@ export interface StackOutputs extends Checked {
   data: string;
   /** True if a refresh has found that the swarm no longer has that record. */
   isRecordMissing?: true;
-  /** True if nobody has looked for its data on the nodes yet, or pinned its services there. Never stored. */
+  /**
+   * True if the state is from a version of this package that didn't yet look for the stack's data on the nodes, or pin
+   * its services there. It is set when that state is read, and never stored.
+   */
   needsSurvey?: true;
   /** True if a refresh has found that its swarm is gone. The stack stays in the state for the sake of `data`. */
   isLost?: true;
-  /** Key of the hashes in the names of secrets. Absent if the stack's first deployment was killed. */
+  /** Key of the hashes in the names of the swarm's secrets. Absent if the stack's first deployment was killed. */
   nameKey?: string;
 }
 

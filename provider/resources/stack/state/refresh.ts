@@ -29,12 +29,13 @@ export async function refreshStack(
   context: OperationContext,
 ): Promise<Found<StackInputs, StackOutputs> | undefined> {
   const stored = { id, inputs: found.inputs, outputs: outputs as StackOutputs };
-  // Without the stack, the state would no longer know that its services have had data.
-  const withoutServices = (isLost?: true): typeof stored | undefined =>
+  // The result for a stack that has no services. It stays in the state if it has recorded data, as nothing else would
+  // remember that data. Otherwise it is undefined.
+  const keptForItsData = (isLost?: true): typeof stored | undefined =>
     outputs.deployed && storedEntries(stored).length > 0
       ? { ...stored, outputs: { ...stored.outputs, observed: {}, isLost } }
       : undefined;
-  if (outputs.isLost ?? (await access.hasEnded(found.inputs, context))) return withoutServices(true);
+  if (outputs.isLost ?? (await access.hasEnded(found.inputs, context))) return keptForItsData(true);
   const manager = await access.liveManager(found.inputs, context);
   const [running, { rolledBackTo }, records] = await Promise.all([
     observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
@@ -42,7 +43,7 @@ export async function refreshStack(
     readRecords((work) => work(manager), context.signal),
     warnOfCrashLoops(manager, id, context),
   ]);
-  if (Object.keys(running).length === 0) return withoutServices();
+  if (Object.keys(running).length === 0) return keptForItsData();
   const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
   const before = isImported
     ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]' }
@@ -65,9 +66,9 @@ export async function refreshStack(
   };
 }
 
-/** Crash loops are no difference to the declared services, so a refresh wouldn't show them otherwise. */
+/** Warns of services that keep crashing. A refresh wouldn't show them otherwise, as their specs are as declared. */
 async function warnOfCrashLoops({ api }: ConnectedMachine, stack: string, context: OperationContext): Promise<void> {
-  // The command's screen ends with a verdict.
+  // Only the command's runs have `report`, and the command ends with a health check that shows the crashes.
   if (context.report) return;
   for (const { name, errors } of crashingServices(await viewStack(api, stack, context.signal), Date.now())) {
     const logs = commandLine('logs', environmentOf(context.urn), name);

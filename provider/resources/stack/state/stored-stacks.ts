@@ -1,7 +1,11 @@
 /**
- * Reads from the state which stacks an environment has deployed. Pulumi shows a removed stack to the provider only to
- * delete it: at the end of a run, and never in a preview. On the swarm, a removed stack looks like a stack that was
- * deployed by hand.
+ * Reads from the state which stacks an environment has deployed. On the swarm, a stack that was removed from the
+ * program looks like one that was deployed by hand, and only the state tells them apart. Pulumi shows a removed stack
+ * to the provider only to delete it: at the end of a run, and never in a preview.
+ *
+ * A stored stack counts as removed if it is missing from the list of declared stacks that the program sends (the input
+ * `lists`). A program declares its stacks in "rounds": each `await` or `apply` in between starts a new one, and a list
+ * lacks the stacks of later rounds.
  */
 import { stackEncoding } from '../../../../core/state/stack-encoding';
 import { isOfEnvironment, typeOf } from '../../../../core/state/urn';
@@ -20,8 +24,9 @@ export class StoredStacks {
   ) {}
 
   /**
-   * Returns the swarm's stacks that would be in the `lists` of the stack `urn` if the program still declared them.
-   * @param round the input of the stack `urn`
+   * Returns the stored stacks of a swarm that would be in the `lists` of the stack `urn` if the program still declared
+   * them.
+   * @param round the input `round` of the stack `urn`
    */
   async beside(urn: string, clusterId: string, round?: number): Promise<StackOutlines> {
     const resources = await (this.resources ??= this.state.read(urn));
@@ -74,12 +79,13 @@ function wouldList(own: StackInRound, other: StackInRound): boolean {
   return otherRound <= ownRound;
 }
 
-/** An environment declares its own stacks together with the swarm. */
+/** Returns a stack's round, if it is known. An environment's own stacks are declared with the swarm, in round 0. */
 function roundOf({ urn, round }: StackInRound): number | undefined {
   if (typeof round === 'number') return round;
   return isOfEnvironment(urn) ? 0 : undefined;
 }
 
+/** Returns the section of a URN with the types of the resource's parents and its own type. */
 function typesOf(urn: string): string | undefined {
   return urn.split('::')[2];
 }
