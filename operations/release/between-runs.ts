@@ -1,4 +1,4 @@
-/** Changes a scheduled job between two of its runs: an update would end the current one. */
+/** Changes a scheduled job between two of its runs, as an update would end the current run. */
 import { commandLine } from '../../core/command-line';
 import type { EngineApi } from '../../core/docker/engine-api';
 import type { ServiceSpec } from '../../core/docker/types';
@@ -10,7 +10,8 @@ import type { StepContext } from '../context';
 import { type ServicesView, subjectName, viewServices } from '../services/view';
 
 /**
- * @param change applies the spec, based on the view
+ * Waits until the job isn't running, and then calls `change`. Doesn't wait if the job already has the wanted `spec`.
+ * @param change applies the spec, based on the services as they were just read
  * @throws StepError if the run doesn't end in time
  */
 export async function changeBetweenRuns(
@@ -37,7 +38,7 @@ export async function changeBetweenRuns(
       await change(view);
       return { done: true };
     } catch (error) {
-      // The managers' timers change the job, too.
+      // The timers on the managers also update the job, to start its runs. If one came first, the attempt is repeated.
       if (isRace(error)) return { pending: 'changed in the meantime' };
       throw error;
     }

@@ -1,4 +1,11 @@
-/** Finds the services whose new tasks may be converting their data, so that no timer stops them. */
+/**
+ * Finds the services whose new tasks may be converting their data. For example, a database that gets a newer image may
+ * upgrade its files for minutes before it answers. Stopping it then could leave the data half converted, so a release
+ * (rollout.ts) doesn't roll such a service back just because it is slow.
+ *
+ * A service may be converting if it has data, and is "rebased": it runs another pulled image than before, or a built
+ * image with another base image.
+ */
 import type { ApiImage } from '../../core/docker/machine-types';
 import { earlierSpecsOf } from '../../core/swarm/releases/downgrades';
 import { currentRelease } from '../../core/swarm/releases/history';
@@ -8,7 +15,10 @@ import { findDowngrades } from './downgrades';
 import type { PlannedRelease } from './observe';
 
 export class Conversions {
-  /** A task may only pull its image later, so an image that no node had is looked for again. */
+  /**
+   * Caches the images that were found on the nodes. An image that no node had is looked for again, as a task may only
+   * pull it later.
+   */
   private readonly images = new Map<string, ApiImage>();
 
   constructor(
@@ -16,7 +26,10 @@ export class Conversions {
     private readonly access: Investigation,
   ) {}
 
-  /** Lists the services with data whose base image differs from that before this run, or from that of the last release. */
+  /**
+   * Lists the services with data whose base image differs from the one they had before this run, or in the last
+   * release.
+   */
   findRebased(): Promise<string[]> {
     const { request, seen, guard } = this.release;
     const specs = guard?.plan.specs ?? request.specs;
@@ -25,7 +38,7 @@ export class Conversions {
     return findDowngrades(specs, earlier, seen.swarm, this.access, this.images);
   }
 
-  /** Returns those of these services that may be converting their data. */
+  /** Returns the rebased services among `names`, except those whose compose file asks for a rollback in any case. */
   async among(names: readonly string[]): Promise<string[]> {
     const upgradable = names.filter((name) => this.release.request.upgradable?.includes(name));
     if (upgradable.length === 0) return [];
@@ -33,9 +46,14 @@ export class Conversions {
   }
 
   /**
-   * Finds the conversions that a release has failed to wait for. An unchanged server that is overdue may be `waiting` for
-   * any of them, as nginx does in front of Nextcloud.
+   * Explains the services that have failed only because the release's time was up, while their tasks still run or
+   * start.
+   *
+   * If such a service is unchanged, it may be waiting for a conversion in any applied service, as nginx does in front
+   * of Nextcloud. Otherwise only the overdue services themselves are checked.
    * @param applied names of the services of the waves so far
+   * @returns `converting`: the services that may be converting their data; `waiting`: the unchanged, overdue services,
+   * if any service is converting
    */
   async behind(
     failed: readonly ServiceConvergence[],

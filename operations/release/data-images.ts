@@ -1,6 +1,7 @@
 /**
- * Reads which images have run on each volume or folder, and passes these records from a removed stack to its successor
- * (core/swarm/releases/data-images.ts).
+ * Reads which images have run on each volume or folder (core/swarm/releases/data-images.ts), so that a new service on
+ * existing data can get the image that wrote it. A stack's services and releases show that. When the stack is removed,
+ * "handover" configs in the swarm keep this knowledge for a later stack.
  */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { type EngineApi } from '../../core/docker/engine-api';
@@ -36,9 +37,9 @@ export async function handOverDataImages(api: EngineApi, stack: string, signal: 
     configs,
   );
   // A config for each volume or folder, as they may go to several stacks.
-  for (const place of new Set(all.flatMap(({ storage }) => storage))) {
-    const images = new Set(all.filter(({ storage }) => storage.includes(place)).map(({ image }) => image));
-    const { name, data, labels } = handoverConfig([...images].map((image) => ({ image, storage: [place] })));
+  for (const source of new Set(all.flatMap(({ storage }) => storage))) {
+    const images = new Set(all.filter(({ storage }) => storage.includes(source)).map(({ image }) => image));
+    const { name, data, labels } = handoverConfig([...images].map((image) => ({ image, storage: [source] })));
     await api.configCreate(name, data, labels, { signal });
   }
 }
@@ -51,7 +52,7 @@ export async function endHandovers(api: EngineApi, taken: readonly string[], sig
   if (taken.length === 0) return;
   const configs = await api.configs({ label: [HANDOVER_LABEL] }, { signal });
   const ended = configs.filter((config) =>
-    handedOverIn(config).some(({ storage }) => storage.some((place) => taken.includes(place))),
+    handedOverIn(config).some(({ storage }) => storage.some((source) => taken.includes(source))),
   );
   await Promise.all(ended.map(({ ID }) => api.configRemove(ID, { signal }).catch(ignoreNotFound)));
 }

@@ -1,4 +1,8 @@
-/** Compares the servers of a release with those before it, so that a fault from earlier blocks no repair. */
+/**
+ * Decides what the servers of a release have to do for it to pass, and which of their URLs the release records as
+ * working. Both depend on the "baseline": how the servers answered before the release (judge.ts). So an old fault in
+ * one service doesn't block the release of another service.
+ */
 import { withFix } from '../../core/errors';
 import { currentRelease } from '../../core/swarm/releases/history';
 import {
@@ -15,8 +19,11 @@ import { asBefore } from './judge';
 import type { PlannedRelease } from './observe';
 
 /**
- * Warns of each released service that stays as it is, and didn't answer before either.
- * @param isLeftConverting true if an earlier run has left a service that may be converting its data
+ * Returns the demands: a URL must work if it did just before the release. So must a URL that worked at the last
+ * release, unless it was already answering with a server error.
+ *
+ * A service is excused, with a warning, if it didn't answer before, is as in the last release, and isn't touched now.
+ * @param isLeftConverting true if an earlier run has left a service running that may be converting its data
  */
 export function demandsOf(
   { request, baseline, guard, seen: { touched } }: PlannedRelease,
@@ -31,36 +38,42 @@ export function demandsOf(
     if (!released || !next || touched.has(name)) return false;
     return isSameVersion(released, next);
   };
-  const lasting = [...baseline.faults].filter(([name]) => isAsReleased(name));
-  for (const [name, { cause, fix }] of lasting) warnWithoutVerdict(withFix(`${name}: ${cause}`, fix), context);
-  // The errors during a conversion are no fault from earlier, but what this run waits for.
-  const awaited = routes.filter(({ service }) => isLeftConverting && !touched.has(service)).map(urlOf);
-  const recorded = current?.workingUrls?.filter((url) => !baseline.failed.has(url) || awaited.includes(url)) ?? [];
-  const before = asBefore(baseline, request.limits);
-  // Nobody has declared the ports of a service that was deployed by hand.
-  const excused = guard ? new Set(lasting.map(([name]) => name)) : before.excused;
-  return { ...before, routes, excused, worked: new Set([...baseline.worked, ...recorded]) };
+  const oldFaults = [...baseline.faults].filter(([name]) => isAsReleased(name));
+  for (const [name, { cause, fix }] of oldFaults) warnUnderPlainPulumi(withFix(`${name}: ${cause}`, fix), context);
+  // During a conversion, the sites of untouched services answer with errors. These are no old faults: this run waits
+  // for them to end, so the URLs have to work again.
+  const awaitedUrls = routes.filter(({ service }) => isLeftConverting && !touched.has(service)).map(urlOf);
+  const recordedUrls =
+    current?.workingUrls?.filter((url) => !baseline.failed.has(url) || awaitedUrls.includes(url)) ?? [];
+  const baselineDemands = asBefore(baseline, request.limits);
+  // A service that was deployed by hand has no `guard`. Any old fault excuses it, as nobody has declared its ports.
+  const excused = guard ? new Set(oldFaults.map(([name]) => name)) : baselineDemands.excused;
+  return { ...baselineDemands, routes, excused, worked: new Set([...baseline.worked, ...recordedUrls]) };
 }
 
 /**
- * Keeps the URLs that have worked at an earlier release, so that `status` goes on reporting their errors. Warns of those.
- * A site that stays in maintenance through a release no longer has to work.
+ * Returns the URLs to record as working: those that work now, and those of remaining sites that have worked at an
+ * earlier release, so that `status` goes on reporting their errors. Warns of the first such error.
+ *
+ * A URL that still answers with 503 after the release is dropped, as it counts as being in maintenance.
  */
 export function urlsToRecord(
   { request, baseline }: PlannedRelease,
   readings: readonly ServerReading[],
   context: StepContext,
 ): string[] {
-  const recorded = new Set(currentRelease(request.history)?.workingUrls);
+  const recordedUrls = new Set(currentRelease(request.history)?.workingUrls);
   for (const url of readings.flatMap(urlsInMaintenance))
-    if (recorded.delete(url)) context.warn(`${url} still answers with status 503, which now counts as intended`);
-  const routes = (request.routes ?? baseline.routes).filter((route) => recorded.has(urlOf(route)));
-  const [error] = routes.flatMap((route) => readings.flatMap((reading) => siteError(route, reading, recorded) ?? []));
-  if (error) warnWithoutVerdict(withFix(error.cause, error.fix), context);
+    if (recordedUrls.delete(url)) context.warn(`${url} still answers with status 503, which now counts as intended`);
+  const routes = (request.routes ?? baseline.routes).filter((route) => recordedUrls.has(urlOf(route)));
+  const [error] = routes.flatMap((route) =>
+    readings.flatMap((reading) => siteError(route, reading, recordedUrls) ?? []),
+  );
+  if (error) warnUnderPlainPulumi(withFix(error.cause, error.fix), context);
   return [...new Set([...routes.map(urlOf), ...readings.flatMap(workingUrls)])];
 }
 
-/** The command's screen ends with a verdict, which has the same finding. */
-function warnWithoutVerdict(text: string, context: StepContext): void {
+/** Warns only under plain Pulumi. The command, whose runs have `report`, ends with the same finding. */
+function warnUnderPlainPulumi(text: string, context: StepContext): void {
   if (!context.report) context.warn(text);
 }

@@ -7,7 +7,7 @@ import type { Investigation } from '../access/on-node';
 import { diagnose, diagnosisLines } from '../services/diagnose';
 import { subjectName } from '../services/view';
 
-/** Returns an error with each failing service at its place in the compose file. */
+/** Returns an error that lists each failing service with its source location in the compose file. */
 export async function explainFailures(
   { stack, root }: FailedStack,
   failing: readonly ServiceConvergence[],
@@ -20,17 +20,20 @@ export async function explainFailures(
       const message = [line, errors, cause ?? [], log.length > 0 ? `last log lines: ${log.join(' | ')}` : []]
         .flat()
         .join('; ');
-      const at = (text: string): string => located(text, { stack, root }, name, failedPull?.image);
+      const withLocation = (text: string): string => located(text, { stack, root }, name, failedPull?.image);
       // Swarm's note that it has paused the update is outdated after the rollback, and only has the id of a task.
-      const own = errors.filter((error) => !error.startsWith('update paused'));
-      // A task that is stuck has no error. Only the line says where the task waits, and why.
+      const taskErrors = errors.filter((error) => !error.startsWith('update paused'));
+      // A task that is stuck has no error. Then the service's progress `line` is shown, which says where the task
+      // waits.
       const hasEnded = suspect !== undefined && isEnded(suspect);
       const hasError = service.isServerFault ?? hasEnded;
       const progress = hasError ? [] : [line];
-      const reasons = [...progress, ...(own.length > 0 ? own : errors), ...diagnosisLines({ cause, log })].map(
-        (reason) => `  ${reason}`,
-      );
-      return { message: at(message), lines: [at(`${name} has failed`), ...reasons], fix };
+      const reasons = [
+        ...progress,
+        ...(taskErrors.length > 0 ? taskErrors : errors),
+        ...diagnosisLines({ cause, log }),
+      ].map((reason) => `  ${reason}`);
+      return { message: withLocation(message), lines: [withLocation(`${name} has failed`), ...reasons], fix };
     }),
   );
   return new StepError({
@@ -46,15 +49,19 @@ export async function explainFailures(
 /** What undoing a failed release has left behind, as lines for its error. */
 export interface Aftermath {
   facts: string[];
-  /** Such as "to repeat the set-up, delete…". It must not outlast its reason, so `status` doesn't recall it. */
+  /**
+   * Such as "to repeat the set-up, delete…". It is left out of the summary that `status` shows later, as it may be
+   * wrong by then.
+   */
   advice: string[];
 }
 
+/** Adds the aftermath to a release's error. */
 export function withAftermath(parts: FailureParts, { facts, advice }: Aftermath): FailureParts {
   const { code, subject, cause, summary, report = [`${subject}: ${stepText(parts)} failed: ${cause}`] } = parts;
   return {
     ...parts,
-    // Services have changed by now.
+    // The code `refused` promises that nothing was changed, but services have changed by now.
     code: code === 'refused' ? 'failed' : code,
     cause: [cause, ...facts, ...advice].join('; '),
     report: [...report, ...facts, ...advice],

@@ -1,4 +1,10 @@
-/** Reads and writes the releases of a stack in its swarm. */
+/**
+ * Reads and writes the history of a stack, which is a set of configs in its swarm:
+ * - one for each kept release,
+ * - a mark that the stack's first deployment has begun,
+ * - a mark that the stack is rolled back, with the number of that release, and
+ * - a record of the new databases that are still setting themselves up (set-up-watch.ts).
+ */
 import { ApiError } from '../../core/docker/engine-api';
 import type { ApiSwarmFile } from '../../core/docker/types';
 import type { RecordConfig } from '../../core/swarm/record-configs';
@@ -36,8 +42,11 @@ export async function isOnlyBegun(manager: ConnectedMachine, stack: string, cont
 }
 
 /**
- * Records a stack that runs without a history as its first release, so that a rollback can return to it. A new stack gets a
- * mark instead, so that the next run takes its services neither for a release nor for somebody else's.
+ * Called before a deployment changes a service.
+ * - A stack without services gets the mark that it is begun. If the deployment fails, the next run then takes its
+ *   services neither for a release nor for somebody else's.
+ * - A stack that runs well but has no history, as after `docker stack deploy`, is recorded as release 1, so that a
+ *   rollback can return to it.
  */
 export async function beginHistory(
   manager: ConnectedMachine,
@@ -58,7 +67,10 @@ export async function beginHistory(
   await store(manager, stack, { number: 1, time, waves: [specs.map(({ Name }) => Name)], services: specs }, context);
 }
 
-/** Lets the next run wait for these set-ups, in case this one doesn't see their end. A release removes the record. */
+/**
+ * Records the databases that are setting themselves up, so that the next run waits for them if this run ends first. The
+ * record is removed when a release is recorded.
+ */
 export async function recordSetUps(
   manager: ConnectedMachine,
   stack: string,
@@ -94,7 +106,10 @@ export async function recordRelease(
   return { kept, dropped: history.releases.filter((release) => !kept.includes(release)) };
 }
 
-/** @param number of the release that the stack returns to; undefined if it isn't rolled back */
+/**
+ * Sets or removes the mark that the stack is rolled back.
+ * @param number of the release that the stack returns to; undefined removes the mark
+ */
 export async function markRolledBack(
   manager: ConnectedMachine,
   stack: string,

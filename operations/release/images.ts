@@ -1,4 +1,8 @@
-/** Has the images of services brought to their nodes before tasks stop or start, and finds the services that can't get theirs. */
+/**
+ * Brings the images of services to their nodes before tasks stop or start, and finds the services that can't get
+ * theirs. An image that is built on the nodes is copied from a node that has it, or built again. An image from a
+ * registry is pulled. A node's "stock" says whether it has an image.
+ */
 import { commandLine } from '../../core/command-line';
 import { originOf } from '../../core/docker/build/promoted-name';
 import type { ApiNode } from '../../core/docker/types';
@@ -34,7 +38,10 @@ interface ImageSources {
   supply?: ImageSupply;
 }
 
-/** A node that the swarm reaches, but this computer doesn't, mustn't block a release. */
+/**
+ * Time for a node to say whether it has an image. A node that the swarm reaches, but this computer doesn't, must not
+ * block a release.
+ */
 const ANSWER_SECONDS = 10;
 
 interface NodeStock extends MachineStock {
@@ -50,16 +57,20 @@ export async function provideImages(
 ): Promise<Obstacle[]> {
   const { starts, spare = [] } = needs;
   const images = new Set([...starts.map(({ spec }) => imageOf(spec)), ...spare.map(imageOf).filter(isBuiltOnNodes)]);
-  const found = [...images].map((image) => {
-    const own = { ...needs, starts: starts.filter(({ spec }) => imageOf(spec) === image) };
-    if (isBuiltOnNodes(image)) return provideBuilt(image, own, supply, access, context);
-    return pullEarly(image, own, logins, access, context);
+  const provisions = [...images].map((image) => {
+    const needsOfImage = { ...needs, starts: starts.filter(({ spec }) => imageOf(spec) === image) };
+    if (isBuiltOnNodes(image)) return provideBuilt(image, needsOfImage, supply, access, context);
+    return pullEarly(image, needsOfImage, logins, access, context);
   });
-  const obstacles = (await Promise.all(found)).flat();
+  const obstacles = (await Promise.all(provisions)).flat();
   context.signal.throwIfAborted();
   return obstacles;
 }
 
+/**
+ * Brings a built image to the nodes that lack it.
+ * @returns the services that can't start without it
+ */
 async function provideBuilt(
   image: string,
   needs: ImageNeeds,
@@ -68,11 +79,12 @@ async function provideBuilt(
   context: StepContext,
 ): Promise<Obstacle[]> {
   const { starts, spare = [], swarm, mayLack } = needs;
-  // A label keeps the image's tasks off a node that was down when the image was built.
+  // A node that was down when the image was built has a label, which keeps the image's tasks off it. Such a node is
+  // usually left out. But with `mayLack`, as in a rollback, all nodes are asked, and the labels are corrected.
   const setsLabels = mayLack !== undefined && starts.length > 0;
   const mayGetTasks = (node: ApiNode): boolean => setsLabels || !lacksImage(node, image);
   const stocks = await stocksOf(image, swarm.nodes.filter(mayGetTasks), access, context);
-  // A job that has run needs no image until it changes.
+  // The image is only built again if a service needs it. A job that has run needs no image until it changes.
   const isNeeded = starts.length > 0 || spare.some((spec) => imageOf(spec) === image && !isJob(spec.Mode));
   await restock(image, stocks, isNeeded ? supply : undefined, context);
 
@@ -91,7 +103,10 @@ async function provideBuilt(
   return obstacles;
 }
 
-/** Copies a built image to a node from another one of its platform. @returns whether the node has it then */
+/**
+ * Copies a built image to a node, from another node of the same platform.
+ * @returns whether the node has the image afterwards
+ */
 export async function copyToNode(
   image: string,
   target: ApiNode,
@@ -99,12 +114,12 @@ export async function copyToNode(
   access: DataAccess,
   context: StepContext,
 ): Promise<'present' | 'absent' | 'unreachable'> {
-  const [own] = await stocksOf(image, [target], access, context);
-  if (!own) return 'unreachable';
-  if (own.hasImage) return 'present';
+  const [targetStock] = await stocksOf(image, [target], access, context);
+  if (!targetStock) return 'unreachable';
+  if (targetStock.hasImage) return 'present';
   const holders = (await stocksOf(image, nodes, access, context)).filter(({ hasImage }) => hasImage);
-  await restock(image, [...holders, own], undefined, context);
-  return presenceIn([own]).get(target.ID) ?? 'absent';
+  await restock(image, [...holders, targetStock], undefined, context);
+  return presenceIn([targetStock]).get(target.ID) ?? 'absent';
 }
 
 function describeLost(image: string, { mayLack }: ImageNeeds, environment: string): Cause {
@@ -124,6 +139,10 @@ function describeMissing(image: string, lacking: readonly ApiNode[], environment
   };
 }
 
+/**
+ * Corrects the labels that keep a built image's tasks off a node. A node that has the image loses its label, and a node
+ * that doesn't answer gets one if it may have missed the image.
+ */
 async function updateLabels(
   image: string,
   presence: ImagePresence,
@@ -132,15 +151,20 @@ async function updateLabels(
   context: StepContext,
 ): Promise<void> {
   for (const node of needs.swarm.nodes) {
-    const holding = presence.get(node.ID) ?? 'unreachable';
-    if (holding === 'present') await markImagePresent(onManager, node, image, context);
-    if (holding === 'unreachable' && mayHaveMissed(node, image, needs)) {
+    const imageOnNode = presence.get(node.ID) ?? 'unreachable';
+    if (imageOnNode === 'present') await markImagePresent(onManager, node, image, context);
+    if (imageOnNode === 'unreachable' && mayHaveMissed(node, image, needs)) {
       await markImageMissing(onManager, node, image, context);
       context.warn(`${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its tasks are kept off that node`);
     }
   }
 }
 
+/**
+ * Pulls an image before the release instead of leaving that to swarm: for a service whose old task stops first, which
+ * would be down during the pull, and for a tag without a digest, which may not exist.
+ * @returns the services that a failed pull blocks
+ */
 async function pullEarly(
   image: string,
   { starts, swarm }: ImageNeeds,
@@ -148,9 +172,9 @@ async function pullEarly(
   access: DataAccess,
   context: StepContext,
 ): Promise<Obstacle[]> {
-  const due = starts.filter(isPulledEarly);
-  const stocks = await stocksOf(image, [...new Set(due.flatMap(({ nodes }) => nodes))], access, context);
-  const targets = due.flatMap((start) => nodesToPullOn(start, swarm, presenceIn(stocks)));
+  const earlyStarts = starts.filter(isPulledEarly);
+  const stocks = await stocksOf(image, [...new Set(earlyStarts.flatMap(({ nodes }) => nodes))], access, context);
+  const targets = earlyStarts.flatMap((start) => nodesToPullOn(start, swarm, presenceIn(stocks)));
   const errors: string[] = [];
   const pulls = stocks
     .filter(({ node, hasImage }) => !hasImage && targets.includes(node))
@@ -167,7 +191,7 @@ async function pullEarly(
   if (error === undefined) return [];
 
   const obstacles: Obstacle[] = [];
-  for (const start of due) {
+  for (const start of earlyStarts) {
     const service = start.spec.Name;
     const outcome = judgeFailedPull(start, { targets, presence: presenceIn(stocks), error }, swarm);
     if (outcome === 'refused')
@@ -182,7 +206,7 @@ function presenceIn(stocks: readonly NodeStock[]): ImagePresence {
   return new Map(stocks.map(({ node, hasImage }) => [node.ID, hasImage ? 'present' : 'absent']));
 }
 
-/** Leaves out the nodes that don't answer. */
+/** Asks the Ready nodes whether they have an image. Leaves out the nodes that don't answer. */
 async function stocksOf(
   image: string,
   nodes: readonly ApiNode[],

@@ -1,4 +1,8 @@
-/** The one way of a release: read, plan, execute. Deployments, `rollback` and `restart` only differ in their requests. */
+/**
+ * The steps of every release. A caller locks and reads the swarm with {@link withSwarmForRelease}, builds its request,
+ * and passes it to {@link planOrRefuse} and then to {@link execute}. Deployments, `rollback` and `restart` only differ
+ * in their requests.
+ */
 import { changeRefusal, hasCode } from '../../core/errors';
 import { refusalOfObstacles } from '../../core/swarm/releases/locate';
 import { planRelease } from '../../core/swarm/releases/plan';
@@ -10,8 +14,9 @@ import type { Passed, ReleaseAccess, ReleaseRequest } from './request';
 import { type PortLender, Rollout } from './rollout';
 
 /**
- * Locks and reads the swarm for a release. Repeats the release once if its tasks have only started too early.
- * @param work what others are told while the swarm is locked
+ * Locks and reads the swarm, and runs `release`. Repeats all that once if the release has only failed because tasks
+ * started on a node before their network, configs or secrets were ready there.
+ * @param work describes the release to other runs that find the swarm locked, such as `a release of shop`
  */
 export async function withSwarmForRelease<Result>(
   work: string,
@@ -58,7 +63,8 @@ export async function planOrRefuse(
 }
 
 /**
- * @param ports default: no other stack has a port of this one
+ * Changes the services, and waits until they work. If they don't, undoes the changes.
+ * @param ports frees the ports that other stacks still publish. Default: no other stack has a port of this one
  * @throws StepError after the changes were undone
  */
 export async function execute(

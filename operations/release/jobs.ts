@@ -1,4 +1,8 @@
-/** Stops the unfinished jobs of a failed deployment, or warns that they still run. */
+/**
+ * Handles the jobs of a deployment that has failed. An unfinished job that is past its first attempt is stopped, so
+ * that swarm doesn't keep repeating it. A job in its first attempt, such as a running migration, goes on, with a
+ * warning.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { commandLine } from '../../core/command-line';
 import { messageOf } from '../../core/errors';

@@ -1,4 +1,10 @@
-/** The one judge of whatever starts tasks: they run, keep running, listen on their ports, and answer for their sites. */
+/**
+ * Judges new tasks after a release, a drain or the move of a volume: they have to run, keep
+ * running, listen on their ports, and answer for their sites.
+ *
+ * The caller first reads a "baseline" with {@link readBaseline}, so that a fault from before the change isn't blamed on
+ * it. After the change, {@link judgeTasks} waits for the services.
+ */
 import { routesAmong } from '../../core/https/route-labels';
 import { grouped } from '../../core/records';
 import type { Cause } from '../../core/swarm/cause';
@@ -20,7 +26,10 @@ import { type ServerDemands, ServerWatch } from '../services/server-watch';
 import { serversOf, type TriedServer, tryServers } from '../services/servers';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 
-/** A site that is slower than this before a change has no status to compare with. It must not delay its own repair. */
+/**
+ * Time for a site to answer before a change. A slower site gets no status in the baseline, as waiting for it would
+ * delay its own repair.
+ */
 const BEFORE_SECONDS = 5;
 
 /** How the servers have answered before a change. */
@@ -41,7 +50,11 @@ export interface Baseline {
   optionalPorts: readonly string[];
 }
 
-/** @param services names @param mayBeUnused ids of the ports that need not answer, unless they do now */
+/**
+ * Tries one task of each server before a change.
+ * @param services names of the services to try
+ * @param mayBeUnused ids of the ports that need not answer after the change, unless they do now
+ */
 export async function readBaseline(
   services: readonly string[],
   swarm: SwarmSnapshot,
@@ -59,8 +72,12 @@ export async function readBaseline(
   const optionalPorts = mayBeUnused.filter((id) => !answeredPorts.includes(id));
   for (const { service, reading } of tried) {
     if (!reading) continue;
-    for (const [url, answer] of reading.answers)
-      if (typeof answer === 'number') (workingUrls(reading).includes(url) ? worked : failed).add(url);
+    for (const [url, answer] of reading.answers) {
+      const hasHttpStatus = typeof answer === 'number';
+      if (!hasHttpStatus) continue;
+      if (workingUrls(reading).includes(url)) worked.add(url);
+      else failed.add(url);
+    }
     const fault = serverFault(service, routes, reading, new Set(), optionalPorts);
     if (fault) faults.set(service.Spec.Name, fault);
     else working.push(service.Spec.Name);

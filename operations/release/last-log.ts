@@ -4,7 +4,10 @@ import type { RunOnManager } from '../access/access';
 import type { StepContext } from '../context';
 import { readLogTail } from '../services/diagnose';
 
-/** Warns with the lines. They stay out of the error, because Pulumi's state and the swarm store that. */
+/**
+ * Shows the last lines of a task's log as a warning. They stay out of the release's error, because Pulumi's state and
+ * the swarm store that error.
+ */
 export async function showLastLog(
   service: string,
   task: ApiTask,

@@ -48,7 +48,10 @@ export async function removeChangedNetworks(
   }
 }
 
-/** Removes a network unless it is in use. @returns true if it is gone; it stays until the last task has released it */
+/**
+ * Removes a network unless it is in use, as it is until the last task has released it.
+ * @returns true if the network is gone
+ */
 export async function removeIfFree(api: EngineApi, id: string, signal: AbortSignal): Promise<boolean> {
   try {
     await api.networkRemove(id, { signal });
@@ -73,6 +76,7 @@ export async function createNetworks(
   if (own.length + external.length === 0) return;
   const [networks, { Spec }] = await Promise.all([api.networks({}, { signal }), api.swarmInspect({ signal })]);
   const isEncrypted = encryptsNetworks(Spec);
+  // Existing networks aren't changed here, so those that lack the swarm's encryption only get a warning.
   for (const network of isEncrypted ? networks.filter(isUnencrypted) : []) {
     if (external.includes(network.Name)) context.warn(externalNetworkWarning(network));
     if (!own.some(({ Name }) => Name === network.Name)) continue;
@@ -81,8 +85,8 @@ export async function createNetworks(
       withFix(`the network ${network.Name} is not encrypted`, `${command}, which pauses the services on it`),
     );
   }
-  const there = new Set(networks.map(({ Name }) => Name));
-  for (const network of own.filter(({ Name }) => !there.has(Name))) {
+  const existing = new Set(networks.map(({ Name }) => Name));
+  for (const network of own.filter(({ Name }) => !existing.has(Name))) {
     context.status(`creating the network ${network.Name}`);
     const request = withMtu(isEncrypted ? withEncryption(network) : network, swarmMtu(networks));
     await api.networkCreate(request, { signal }).catch(ignoreConflict);

@@ -1,4 +1,8 @@
-/** Reads from the nodes all that the planner needs (core/swarm/releases/plan.ts). Changes nothing, but may pull images. */
+/**
+ * The step "read" of a release: asks the nodes for all that the planner needs (core/swarm/releases/plan.ts). That is
+ * where the services have their data, how their servers answer now, whether mounted paths exist, and whether databases
+ * accept new logins. Changes nothing, but may pull images.
+ */
 import type { ApiVolume } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { routesAmong, targetOf } from '../../core/https/route-labels';
@@ -32,7 +36,7 @@ const ROUTE_SECONDS = 30;
 
 interface Observed {
   seen: ReleaseObservation;
-  /** Absent for a service that was deployed by hand. */
+  /** The guard for the stack's data. Absent for a service that was deployed by hand. */
   guard?: DataGuard;
   baseline: Baseline;
 }
@@ -59,7 +63,7 @@ export async function observe(
     readBaseline([...running, ...predecessors], swarm, nodeAccess, optionalPorts),
     findDeadRoute(request, swarm, nodeAccess, context),
   ]);
-  // The data decides which nodes may get tasks, and so what else they are asked.
+  // These questions come second: the data decides which nodes may get tasks, and so which nodes are asked.
   const known = { swarm, networkNames, touched, data: guard };
   const [missingPaths, listed, allDisks, databaseLogins] = await Promise.all([
     readMissingPaths(startsOf(request, known), nodeAccess),
@@ -74,6 +78,7 @@ export async function observe(
   };
 }
 
+/** Reads the data of the requested services, and of the stack's running services that stay as they are. */
 async function readData(
   request: ReleaseRequest,
   touched: ReadonlySet<string>,
@@ -105,20 +110,23 @@ export async function readMissingPaths(starts: readonly Start[], access: NodeAcc
   const specs = starts.map(({ spec }) => spec);
   const missing = new Map<string, string[]>();
   const reads = [...new Set(starts.flatMap(({ nodes }) => nodes))].map(async (node) => {
-    const here = starts.filter(({ nodes }) => nodes.includes(node));
-    const parameters = [...new Set(here.flatMap(({ spec }) => requiredPaths(spec, specs)))];
+    const startsOnNode = starts.filter(({ nodes }) => nodes.includes(node));
+    const parameters = [...new Set(startsOnNode.flatMap(({ spec }) => requiredPaths(spec, specs)))];
     if (parameters.length === 0) return;
     const { command, stdin } = scriptCall({ shell: 'bash', text: missingPathsScript, parameters });
-    const found = onNode(node, access, ({ ssh }, signal) =>
+    const output = onNode(node, access, ({ ssh }, signal) =>
       ssh.run('looking for mounted paths', command, { stdin, signal }),
     );
-    missing.set(node.ID, (await found.catch(() => '')).split('\n'));
+    missing.set(node.ID, (await output.catch(() => '')).split('\n'));
   });
   await Promise.all(reads);
   return missing;
 }
 
-/** Asks the machines for their volumes, if new pins depend on them: those of a restore or of an earlier swarm have no labels. */
+/**
+ * Asks the Ready nodes for their volumes, if the choice of nodes for new pins depends on them. The swarm's labels
+ * aren't enough, as no label shows the volumes of a restore or of an earlier swarm.
+ */
 export async function readCopies(
   request: ReleaseRequest,
   known: Pick<ReleaseObservation, 'swarm' | 'networkNames' | 'data'>,
@@ -139,6 +147,7 @@ export async function readCopies(
   }
 }
 
+/** Reads the disks of all nodes if a deployment has new external volumes, which have to exist already. */
 async function readDisksForExternalVolumes(
   { purpose }: ReleaseRequest,
   guard: DataGuard | undefined,
@@ -151,22 +160,26 @@ async function readDisksForExternalVolumes(
   return reader.disks;
 }
 
-/** Finds a new site whose service doesn't answer on its port. The service's own stack may have no release. */
+/**
+ * Checks the sites that a release of an HTTPS stack adds. Returns the fault of the first one whose service doesn't
+ * answer on the site's port in time. The check is needed here, as that service's own stack may have no release in this
+ * run.
+ */
 async function findDeadRoute(
   { specs, limits }: ReleaseRequest,
   swarm: SwarmSnapshot,
   access: NodeAccess,
   context: StepContext,
 ): Promise<Cause | undefined> {
-  const known = new Set(routesAmong(swarm.services).map(targetOf));
-  const routes = routesAmong(specs.map((Spec) => ({ Spec }))).filter((route) => !known.has(targetOf(route)));
+  const servedTargets = new Set(routesAmong(swarm.services).map(targetOf));
+  const routes = routesAmong(specs.map((Spec) => ({ Spec }))).filter((route) => !servedTargets.has(targetOf(route)));
   const servers = serversBehind(routes, swarm);
   const deadline = Date.now() + answerSecondsOf(limits, ROUTE_SECONDS) * 1000;
   const wait = { step: 'the services of its sites', intervalMs: 1000 };
   const { fault } = await pollUntilDone<{ fault?: Cause }>(wait, context, async () => {
-    const found = firstFault(await tryServers(servers, routes, access), routes);
-    if (found && Date.now() < deadline) return { pending: found.cause };
-    return { done: { fault: found } };
+    const currentFault = firstFault(await tryServers(servers, routes, access), routes);
+    if (currentFault && Date.now() < deadline) return { pending: currentFault.cause };
+    return { done: { fault: currentFault } };
   });
   return fault;
 }

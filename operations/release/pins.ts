@@ -1,4 +1,8 @@
-/** Removes the temporary pins of a release that has passed. After a failure they stay, as the next tasks would start elsewhere. */
+/**
+ * A rollback or restart pins services with data to their nodes for a while, as swarm chooses a node for each new task.
+ * This file removes those temporary pins once the release has passed. After a failure they stay, as the next tasks
+ * might start on other nodes, without their data.
+ */
 import type { RunOnManager } from '../access/access';
 import type { StepContext } from '../context';
 import { removeTemporaryPins } from '../data/temporary-pins';

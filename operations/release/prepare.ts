@@ -22,12 +22,16 @@ export interface Prepared extends Pick<StackPlacement, 'specs' | 'pins' | 'waiti
   found: StackView;
 }
 
+/**
+ * Prepares a planned release, and returns the specs to apply. The plan's "placement" says on which nodes the services
+ * with data will run. It is decided again if securing the data has changed a service, or if a node has changed.
+ */
 export async function prepare(release: PlannedRelease, access: ReleaseAccess, context: StepContext): Promise<Prepared> {
   const { request, plan, guard } = release;
   const { purpose, stack } = request;
   const { onManager } = access;
   const isSecured = (await guard?.secure({ leavesStopped: purpose.kind === 'restart' })) === true;
-  // Other stacks of the run may be choosing nodes for the same volumes.
+  // One stack at a time, as other stacks of the run may be choosing nodes for the same volumes.
   const { swarm, placement } = await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
     const now = await readSwarm(onManager, context);
     const isCurrent = !isSecured && !isOutdated(plan.placement, now.nodes);
@@ -39,11 +43,11 @@ export async function prepare(release: PlannedRelease, access: ReleaseAccess, co
   });
   for (const [service, nodes] of placement.homes) await guard?.prepare(service, nodes);
   const { specs, pins, waiting } = placement;
-  const found = stackIn(swarm, stack);
-  if (purpose.kind !== 'deployment') return { specs, pins, waiting, found };
-  await prepareDeployment(request, purpose, found, access, context);
-  const linked = await onManager((manager) => createObjects(manager, request, specs, context));
-  return { specs: guard?.withOwners(linked) ?? linked, pins, waiting, found };
+  const stackBefore = stackIn(swarm, stack);
+  if (purpose.kind !== 'deployment') return { specs, pins, waiting, found: stackBefore };
+  await prepareDeployment(request, purpose, stackBefore, access, context);
+  const specsWithIds = await onManager((manager) => createObjects(manager, request, specs, context));
+  return { specs: guard?.withOwners(specsWithIds) ?? specsWithIds, pins, waiting, found: stackBefore };
 }
 
 /** Asks the planner again, as the nodes have changed since it has decided. */
@@ -60,11 +64,16 @@ async function placeAgain(
   const decision = placeServices(request, { ...now, ...listed });
   if (decision.kind === 'placed') return decision.placement;
   tell(decision.notices, context);
+  // Once securing has changed a service, the error can't be a refusal, which promises that nothing was changed.
   if (isSecured)
     throw new StepError({ ...decision.refusal, step: 'choosing nodes for its services', outcome: undefined });
   throw changeRefusal(decision.refusal);
 }
 
+/**
+ * The steps that only a deployment needs, and no rollback or restart: keeps new built images off the nodes that are
+ * leaving, begins the stack's history, and creates its networks.
+ */
 async function prepareDeployment(
   { stack: name = '', environment, networks }: ReleaseRequest,
   { leaving, replacedNetworks }: DeploymentPurpose,

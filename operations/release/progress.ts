@@ -1,4 +1,7 @@
-/** Reports how far each changed service of a release has come. */
+/**
+ * Builds the progress lines that the command shows for each changed service of a release, such as
+ * `2 of 3 tasks replaced, 1 starting`.
+ */
 import type { ApiTask, ServiceSpec } from '../../core/docker/types';
 import { type PartProgress } from '../../core/progress';
 import { isScheduled } from '../../core/swarm/schedules/marks';
@@ -9,7 +12,7 @@ import { type Wave } from './services';
 /**
  * Returns a report for each service that the wave has changed, or that has failed.
  * @param oldTasks the stack's tasks before the deployment
- * @param stage `ended` once the wait for the wave is over
+ * @param stage `watching` while all tasks run and are only watched for crashes; `ended` once the wait is over
  */
 export function progressOfWave(
   { specs, created, previousVersions }: Pick<Wave, 'specs' | 'created' | 'previousVersions'>,
@@ -52,10 +55,10 @@ function describeWait(
   spec: ServiceSpec,
   count: string,
 ): string {
-  const parts = [count, ...Object.entries(states).map(([state, number]) => `${number} ${state}`)];
-  if (converged && !isJob(spec.Mode)) parts.push('watching for crashes');
+  const phrases = [count, ...Object.entries(states).map(([state, number]) => `${number} ${state}`)];
+  if (converged && !isJob(spec.Mode)) phrases.push('watching for crashes');
   const reason = errors[0] ?? waitsFor;
-  return reason === undefined ? parts.join(', ') : `${parts.join(', ')}; ${reason}`;
+  return reason === undefined ? phrases.join(', ') : `${phrases.join(', ')}; ${reason}`;
 }
 
 /** False for a new service, and for a service that keeps its tasks, as when it is scaled. */

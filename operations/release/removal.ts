@@ -16,7 +16,10 @@ import { removeHistory } from './history';
 import { removeIfFree } from './networks';
 import { pruneServices } from './services';
 
-/** Removes all but the stack's networks, which have to wait for its tasks. @returns the releases that it had */
+/**
+ * Removes a stack's services, configs, secrets and history. Its networks stay, as they can only go after its tasks.
+ * @returns the releases that the stack had
+ */
 export async function removeStackObjects(
   manager: ConnectedMachine,
   stack: { name: string; model?: StackModel },
@@ -52,14 +55,14 @@ export async function removeUnused(
     api.configs(stackFilter(stack), { signal }),
     api.secrets(stackFilter(stack), { signal }),
   ]);
-  const inUse = (error: unknown): void => {
+  const ignoreGoneOrInUse = (error: unknown): void => {
     if (!isNotFound(error) && !String(error).includes('is in use')) throw error;
   };
   for (const { ID, Spec } of configs) {
-    if (isOld('config', Spec.Name)) await api.configRemove(ID, { signal }).catch(inUse);
+    if (isOld('config', Spec.Name)) await api.configRemove(ID, { signal }).catch(ignoreGoneOrInUse);
   }
   for (const { ID, Spec } of secrets) {
-    if (isOld('secret', Spec.Name)) await api.secretRemove(ID, { signal }).catch(inUse);
+    if (isOld('secret', Spec.Name)) await api.secretRemove(ID, { signal }).catch(ignoreGoneOrInUse);
   }
 }
 
@@ -75,16 +78,19 @@ export function describeHeld({ network, service }: Held): string {
 }
 
 /**
- * Removes the free networks.
- * @returns `left`: what still exists; `held`: the networks that others use; `mayWaitForNode`: true if at most
- * networks are left, and a node is down, whose tasks may hold them
+ * Makes one attempt to remove a stack's networks; the caller repeats it. Networks are only removed once the stack's
+ * services and tasks are gone, and only those that no service outside of the stack uses.
+ * @returns
+ * - `left`: the stack's services, tasks and removable networks that this attempt has still found
+ * - `held`: the networks that services outside of the stack use
+ * - `mayWaitForNode`: true if only networks may be left, and a node is down, whose tasks may still block them
  */
 export async function removeNetworks(
   { api }: ConnectedMachine,
   stack: string,
   { signal }: StepContext,
 ): Promise<{ left: string[]; held: Held[]; mayWaitForNode: boolean }> {
-  const [{ services, tasks, nodes }, networks, all] = await Promise.all([
+  const [{ services, tasks, nodes }, networks, allServices] = await Promise.all([
     viewStack(api, stack, signal),
     api.networks(stackFilter(stack), { signal }),
     api.services({}, { signal }),
@@ -94,14 +100,14 @@ export async function removeNetworks(
     return `task ${ID} on ${node ? nameOf(node) : NodeID}`;
   });
   const held = networks.flatMap((network): Held[] => {
-    const other = all.find((service) => stackOf(service.Spec) !== stack && isConnected(service, network));
+    const other = allServices.find((service) => stackOf(service.Spec) !== stack && isConnected(service, network));
     return other ? [{ network, service: other, holder: stackOf(other.Spec) }] : [];
   });
-  const own = networks.filter(({ Name }) => !held.some(({ network }) => network.Name === Name));
+  const removable = networks.filter(({ Name }) => !held.some(({ network }) => network.Name === Name));
   const hasEnded = services.length + containers.length === 0;
   if (hasEnded) {
-    for (const { Id } of own) await removeIfFree(api, Id, signal);
+    for (const { Id } of removable) await removeIfFree(api, Id, signal);
   }
-  const left = [...services.map(({ Spec }) => Spec.Name), ...containers, ...own.map(({ Name }) => Name)];
+  const left = [...services.map(({ Spec }) => Spec.Name), ...containers, ...removable.map(({ Name }) => Name)];
   return { left, held, mayWaitForNode: hasEnded && !nodes.every(isReady) };
 }

@@ -1,4 +1,6 @@
-/** What a deployment, a rollback and a restart each ask of a release (index.ts), and what they get back. */
+/**
+ * The request that a deployment, a rollback or a restart passes to the steps of a release (index.ts), and its result.
+ */
 import type { SwarmObject } from '../../core/compose/objects';
 import type { ServiceSpec } from '../../core/docker/types';
 import type { Inventory } from '../../core/swarm/data/inventory';
@@ -24,13 +26,13 @@ export interface ReleaseAccess extends DataAccess {
   images?: ImageSupply;
 }
 
-/** Plain data. The planner gets the part that it decides on. */
+/** Plain data. The planner only gets the fields of `WantedRelease`; those below are for the steps around it. */
 export interface ReleaseRequest extends WantedRelease {
   logins: Logins;
-  /** Default: the stack sets none. */
+  /** The stack's own time limits. Default: it sets none. */
   limits?: StackLimits;
   history: History;
-  /** Of the stack's data. Undefined for a service that was deployed by hand. */
+  /** The record of the stack's data. Undefined for a service that was deployed by hand. */
   record: DataRecord | undefined;
   /** The key of each volume in the compose file, by its name on the swarm. Default: unknown. */
   volumeKeys?: ReadonlyMap<string, string>;
@@ -38,11 +40,16 @@ export interface ReleaseRequest extends WantedRelease {
   objects?: readonly SwarmObject[];
   /** The configs and secrets to create. The specs have no ids for them yet. Default: none. */
   newObjects?: readonly SwarmObject[];
-  /** Default: none is created. */
+  /** The networks to create if they are missing. Default: none. */
   networks?: WantedNetworks;
-  /** Names of unwanted services that only go if a new one can't run beside them. Default: none. */
+  /**
+   * Names of unwanted services that stay after the release, unless a new service can't run beside them. Default: none.
+   */
   spared?: readonly string[];
-  /** Names of the services that may get a newer program for their data, and haven't asked to go back. Default: none. */
+  /**
+   * Names of the services that keep running if a new image is slow to start on their data (conversions.ts), as their
+   * compose file asks for no rollback. Default: none.
+   */
   upgradable?: readonly string[];
   /** The routes that the sites will have. Default: those that they have now. */
   routes?: readonly SiteRoute[];
@@ -52,8 +59,9 @@ export interface ReleaseRequest extends WantedRelease {
 
 /** A release that has passed. */
 export interface Passed {
-  /** As they were applied. */
+  /** The specs of the services, as they were applied. */
   specs: readonly ServiceSpec[];
+  /** The services that a deployment has pinned to their data, with their nodes. */
   pins: readonly Placement[];
   /** The stack before its services were changed. */
   found: StackView;

@@ -18,7 +18,10 @@ export interface Restart extends Pick<ReleaseRequest, 'stack' | 'limits'> {
   names: readonly string[];
   /** To pull images. Default: those of the user on the manager. */
   registries?: Logins;
-  /** Changes the ports of the services, also of those that wait for a node. Default: no change. */
+  /**
+   * Changes each spec along with the restart, which is used to change ports. With it, services that wait for a node are
+   * updated too. Default: no change.
+   */
   change?: (spec: ServiceSpec) => ServiceSpec;
 }
 

@@ -60,9 +60,14 @@ export interface Rollback extends RollbackLimits, Pick<ReleaseRequest, 'limits'>
 }
 
 /**
- * Applies the rule for going back (core/swarm/releases/downgrades.ts) to a rollback.
+ * Finds the services with data that a rollback would downgrade, as from `postgres:18` to `postgres:17`, and decides
+ * what becomes of them (core/swarm/releases/downgrades.ts). A service that keeps crashing just goes back, and is in
+ * neither list.
  * @param unready names of the services that the last deployment has left running, although they have failed
- * @returns as `downgraded`, which needs an agreement: the unready services, or all if nothing else would change
+ * @returns
+ * - `staying`: the services that keep their current image while the rest of the stack goes back
+ * - `downgraded`: the services that go back if the user agrees. These are the unready ones, or all of them if the
+ *   rollback would change nothing else
  */
 export async function limitDowngrades(
   { specs, removed }: RollbackPlan,
@@ -70,9 +75,9 @@ export async function limitDowngrades(
   access: NodeAccess,
   unready: readonly string[] = [],
 ): Promise<Record<'staying' | 'downgraded', string[]>> {
-  const failed = crashingServices(swarm, Date.now()).map(({ name }) => name);
+  const crashing = crashingServices(swarm, Date.now()).map(({ name }) => name);
   const running = swarm.services.map(({ Spec }) => Spec);
-  const working = (await findDowngrades(running, specs, swarm, access)).filter((name) => !failed.includes(name));
+  const working = (await findDowngrades(running, specs, swarm, access)).filter((name) => !crashing.includes(name));
   const hasOtherChanges = specs.length + removed.length > working.length;
   const staying = hasOtherChanges ? working.filter((name) => !unready.includes(name)) : [];
   return { staying, downgraded: working.filter((name) => !staying.includes(name)) };
@@ -88,7 +93,8 @@ export async function rollBackStack(rollback: Rollback, access: ReleaseAccess, c
     const logins = await onManager((manager) => loginsFor(manager, registries, context));
     const release = await planOrRefuse(requestOf(rollback, swarm, logins, access), swarm, access, context);
     try {
-      // Mark the stack before the first change, as swarm continues an update even if this command is interrupted.
+      // Marks the stack as rolled back before the first change, as swarm continues an update even if this command is
+      // interrupted. A return to the newest release clears the mark, unless the last deployment has failed.
       await mark(to === history.releases[0] && !hasFailed ? undefined : to.number);
       await unpinServices(await execute(release, access, context), onManager, context);
     } catch (error) {
@@ -131,7 +137,11 @@ function requestOf(
   };
 }
 
-/** A node that was a member at the time of the release has got either the image or the label then. @returns ids */
+/**
+ * Returns the ids of the nodes that may lack a built image without having a label that says so: those that have joined
+ * after the release, unless the last `up` has brought them the image. A node that was a member at the time of the
+ * release has got either the image or the label then.
+ */
 function nodesThatMayLack(image: string, nodes: readonly ApiNode[], { to, hasGot }: Rollback): string[] {
   const later = nodes.filter(({ CreatedAt }) => Date.parse(CreatedAt) > Date.parse(to.time));
   return later.filter((node) => hasGot?.(node, image) !== true).map(({ ID }) => ID);

@@ -1,4 +1,9 @@
-/** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
+/**
+ * Brings the services of a stack to new specs in the order of their dependencies, and back if one fails.
+ *
+ * index.ts makes one `Rollout` for each planned release, and calls `apply`, then `judge`, then `finish`. If `apply` or
+ * `judge` throws, it calls `undo` instead of `finish`.
+ */
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
 import { hasStepFailed, StepError } from '../../core/errors';
 import { excludes } from '../../core/swarm/releases/change';
@@ -36,7 +41,7 @@ import { discardHalfSetUp, resumeSetUps } from './set-ups';
 import { SuccessorWatch } from './successor-watch';
 import { describeBusy, undoDeployment } from './undo';
 
-/** Services haven't converged. */
+/** The error of a release whose services haven't converged. */
 export class ServicesFailed extends StepError {
   constructor(
     { parts }: Pick<StepError, 'parts'>,
@@ -46,7 +51,10 @@ export class ServicesFailed extends StepError {
   }
 }
 
-/** Returns an error in several lines, for a command that is no deployment. A failure of services gets the heading. */
+/**
+ * Formats the error of `rollback` or `restart` as several lines. If services have failed, `heading` replaces the first
+ * line, which would speak of a release.
+ */
 export function withHeading(heading: string, error: unknown): unknown {
   if (error instanceof StepError && error.code === 'refused') return new Error(error.inLines, { cause: error });
   if (!(error instanceof ServicesFailed)) return error;
@@ -54,11 +62,15 @@ export function withHeading(heading: string, error: unknown): unknown {
   return new Error(new StepError({ ...error.parts, report: [heading, ...report.slice(1)] }).inLines, { cause: error });
 }
 
-/** The other stacks of a run, which may still publish ports that they no longer declare. */
+/** Frees the ports that other stacks of the run still publish, although they no longer declare them. */
 export interface PortLender {
   /** Frees the ports of these services. */
   take(stack: string, specs: readonly ServiceSpec[]): Promise<void>;
-  /** Undoes `take`. @param created names of the release's new services @returns lines for the error */
+  /**
+   * Undoes `take`.
+   * @param created names of the release's new services
+   * @returns lines for the error
+   */
   giveBack(stack: string, created: ReadonlySet<string>): Promise<string[]>;
 }
 
@@ -67,13 +79,15 @@ interface Applied {
   prepared: Prepared;
   /** All waves together, with what they have changed. */
   all: Wave;
+  /** Extra rules for each wait: for crashes that don't count, for new databases, and for slow health checks. */
   watches: Pick<ServicesToWaitFor, 'excuses' | 'setUps' | 'health'>;
+  /** Rolls a start-first update back at once if its new task becomes unhealthy. */
   successors: SuccessorWatch;
 }
 
 export class Rollout {
   private applied?: Applied;
-  /** Absent for a service that belongs to no stack. */
+  /** Follows new databases while they set themselves up. Absent for a service that belongs to no stack. */
   private setUps?: SetUpWatch;
   private verdict?: Verdict;
   /** Names of the services of the waves so far. */
@@ -125,12 +139,16 @@ export class Rollout {
     }
   }
 
-  /** @throws ServicesFailed with the errors of the tasks and their last log lines */
+  /**
+   * Waits for the last wave, and then until all services keep running, listen, and answer for their sites.
+   * @throws ServicesFailed with the errors of the tasks and their last log lines
+   */
   async judge(): Promise<void> {
     const { release, access, context } = this;
+    // An untouched service may still be converting its data, if an earlier run gave it a new image and stopped waiting.
     const isLeftConverting = (await this.conversions.among(this.untouched)).length > 0;
     const demands = demandsOf(release, isLeftConverting, context);
-    // An unchanged server may fail on its changed database.
+    // Also judges the untouched servers that have worked before, as they may fail on their changed database.
     for (const name of release.baseline.working) if (this.staysUntouched(name)) this.awaited.add(name);
     await this.awaitWave(
       release.plan.waves.at(-1) ?? [],
@@ -139,7 +157,11 @@ export class Rollout {
     await access.onManager((manager) => assertUnchanged(manager, this.begun.all, context));
   }
 
-  /** @returns the error, with what has become of the services */
+  /**
+   * Takes the release back after a failed step or a timeout. Other errors are returned as they are, and so is the error
+   * that somebody else is changing the stack.
+   * @returns the error to throw, with what has become of the services
+   */
   async undo(error: unknown): Promise<unknown> {
     this.context.signal.throwIfAborted();
     const mayUndo = error instanceof StepError && (hasStepFailed(error) || error.code === 'time-limit');
@@ -149,7 +171,7 @@ export class Rollout {
     const { busy = [], isLeftRunning = false } = this.applied ? await this.goBack(failed, aftermath) : {};
     const { setUps, release, access, context } = this;
     if (setUps && release.guard) await discardHalfSetUp(setUps, release.guard.inventory, aftermath, access, context);
-    // A database may run although the release has failed.
+    // Records the data even now: a database may run although the release has failed.
     if (!(error instanceof NoManager)) await release.guard?.record();
     if (failed.length === 0 && aftermath.facts.length === 0) return error;
     const parts = withAftermath(error.parts, aftermath);
@@ -161,7 +183,7 @@ export class Rollout {
     return new ServicesFailed({ parts }, failed);
   }
 
-  /** Ends what runs beside the release, once that is judged or undone. */
+  /** Ends the watch for unhealthy new tasks, once the release is judged or undone. */
   stopWatching(): void {
     this.applied?.successors.stop();
   }
@@ -176,14 +198,14 @@ export class Rollout {
     for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
     await this.removeUnwanted(({ Spec }) => !request.spared?.includes(Spec.Name));
     const [inventory, swarm] = await Promise.all([guard?.record(), readSwarm(access.onManager, context)]);
-    const beside = crashesBeside(seen.touched, seen.swarm, swarm).map(({ ID }) => ID);
+    const crashesOfUntouched = crashesBeside(seen.touched, seen.swarm, swarm).map(({ ID }) => ID);
     return {
       specs: prepared.specs,
       pins: prepared.pins,
       found: prepared.found,
       services,
       inventory,
-      excusedTasks: [...new Set([...(watches.excuses?.excused ?? []), ...beside])],
+      excusedTasks: [...new Set([...(watches.excuses?.excused ?? []), ...crashesOfUntouched])],
       workingUrls: urlsToRecord(release, readings, context),
       answeredPorts: [...baseline.answeredPorts, ...answeredPorts],
     };
@@ -199,6 +221,7 @@ export class Rollout {
     return request.specs.map(({ Name }) => Name).filter((name) => !seen.touched.has(name));
   }
 
+  /** Returns the rule for crashes that don't fail the release, as those of `web` while its database still starts. */
   private excusesFor({ found }: Prepared): CrashExcuses | undefined {
     const { request, plan, seen, baseline } = this.release;
     const { firstStarts } = plan;
@@ -213,7 +236,7 @@ export class Rollout {
     return new CrashExcuses(terms, this.investigation);
   }
 
-  /** Returns those of these services that the others need as their databases. */
+  /** Returns the services among `names` that the other ones need as their databases. */
   private databasesAmong(names: readonly string[]): readonly string[] {
     const { seen, guard } = this.release;
     if (!guard) return [];
@@ -233,6 +256,10 @@ export class Rollout {
     };
   }
 
+  /**
+   * The services whose previous version isn't worth going back to: it is in no release, and it crashed or didn't
+   * answer.
+   */
   private get unproven(): string[] {
     const { request, baseline } = this.release;
     const crashing = crashingServices(this.begun.prepared.found, Date.now()).map(({ name }) => name);
@@ -240,7 +267,10 @@ export class Rollout {
     return [...crashing, ...baseline.faults.keys()].filter((name) => !released.includes(name));
   }
 
-  /** True if a service fails once its declared check would have stopped it. A restart has no other version to go back to. */
+  /**
+   * True if a service can return to a previous version, so that it gets no more time than its declared health check
+   * allows. False for a new service, in a restart, and for a service that may be converting its data.
+   */
   private async goesBack(name: string): Promise<boolean> {
     const { all, prepared } = this.begun;
     const [previous, next] = [serviceNamed(name, prepared.found)?.Spec, all.specs.find(({ Name }) => Name === name)];
@@ -248,6 +278,7 @@ export class Rollout {
     return (await this.conversions.among([name])).length === 0;
   }
 
+  /** True for a service that had converged before the release, and that neither is touched nor waits for a node. */
   private staysUntouched(name: string): boolean {
     const { found, waiting } = this.begun.prepared;
     const service = serviceNamed(name, found);
@@ -260,6 +291,7 @@ export class Rollout {
     return { ...all, specs: all.specs.filter(({ Name }) => names.includes(Name)) };
   }
 
+  /** Applies one wave, after removing or changing the services that have its names, ports or volumes. */
   private async start(wave: Wave): Promise<void> {
     const { context } = this;
     const { onManager } = this.access;
@@ -278,6 +310,10 @@ export class Rollout {
     await this.access.onManager((manager) => pruneServices(manager, stack, goes, this.context, this.begun.all.removed));
   }
 
+  /**
+   * Waits for all services that were applied so far, and reports the progress of the wave with these `names`.
+   * @throws ServicesFailed
+   */
   private awaitWave(
     names: readonly string[],
     waitFor: (wait: ServicesToWaitFor) => Promise<Convergence>,
@@ -304,6 +340,11 @@ export class Rollout {
     });
   }
 
+  /**
+   * Returns the services to their previous specs, and adds the outcome to the aftermath.
+   * @returns `busy`: the services that may be setting up or converting their data, or wait for a conversion;
+   * `isLeftRunning`: true if a set-up or conversion was left running
+   */
   private async goBack(
     failed: readonly ServiceConvergence[],
     { facts, advice }: Aftermath,
@@ -333,16 +374,19 @@ export class Rollout {
       access,
       context,
     );
-    const left = describeBusy({ settingUp, converting }, wave);
-    facts.push(...outcome, ...left.facts);
-    advice.push(...left.advice);
+    const busyLines = describeBusy({ settingUp, converting }, wave);
+    facts.push(...outcome, ...busyLines.facts);
+    advice.push(...busyLines.advice);
     facts.push(...((await this.ports?.giveBack(stack ?? '', wave.created)) ?? []));
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
-    return { busy, isLeftRunning: left.facts.length > 0 };
+    return { busy, isLeftRunning: busyLines.facts.length > 0 };
   }
 
-  /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */
+  /**
+   * Ends a service's surplus tasks by writing its spec again unchanged. Any update makes swarm keep only one task for
+   * each replica (swarmkit updater.go, isSlotDirty).
+   */
   private dropSurplusTasks(id: string): Promise<void> {
     return writeSpec(this.access.onManager, id, this.context, ({ Spec }) => Spec);
   }

@@ -21,7 +21,10 @@ import { stopIfTasksWouldOverlap } from '../services/stop-for-update';
 import { type ServicesView, subjectName, viewServices } from '../services/view';
 import { changeBetweenRuns } from './between-runs';
 
-/** Services that are deployed together. */
+/**
+ * Services that are deployed together. The last five fields record what the deployment has done so far, so that it can
+ * be judged and undone. All waves of a release share these records.
+ */
 export interface Wave {
   /** For commands in messages. */
   environment: string;
@@ -72,7 +75,8 @@ export async function applyServices(manager: ConnectedMachine, wave: Wave, conte
     if (result.status === 'fulfilled') continue;
     const spec = wave.specs[index];
     if (!spec || !isPortTaken(result.reason)) throw result.reason;
-    // This service may already exist and use the port, created by another run: swarm checks ports before names.
+    // Another service may just be releasing the port. The services are read again for each attempt, as this service may
+    // also exist by now, created by another run: swarm checks ports before names.
     await retryUntilPortsAreFree(async () => applyService(manager, spec, wave, await readServices(), context), context);
   }
 }
@@ -124,7 +128,11 @@ async function applyService(
   }
 }
 
-/** Stops the old tasks of a service if swarm might not wait for them. @returns true if the view is outdated then */
+/**
+ * Stops the old tasks of a service before its update, if swarm might start a new task while an old one is still
+ * stopping, or if Docker can't change its ports in the routing mesh while it runs.
+ * @returns true if it has stopped the service, so that the view is outdated
+ */
 async function stopIfSlow(
   manager: ConnectedMachine,
   spec: ServiceSpec,
@@ -133,16 +141,17 @@ async function stopIfSlow(
   context: StepContext,
 ): Promise<boolean> {
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
-  const times = forced.get(spec.Name);
-  // An earlier run may have been interrupted after its update.
+  const forceUpdate = forced.get(spec.Name);
+  // An earlier run may have stopped and updated the service, and been interrupted before it tidied up.
   if (running && isStoppedForUpdate(running.PreviousSpec)) stoppedIds.add(running.ID);
-  if (!running || changeOf(running, spec, networkNames, times) === 'keep') return false;
-  const next = updateFor(running, spec, networkNames, times);
+  if (!running || changeOf(running, spec, networkNames, forceUpdate) === 'keep') return false;
+  const next = updateFor(running, spec, networkNames, forceUpdate);
   const isStopped = await stopIfTasksWouldOverlap((work) => work(manager), running, next, context);
   if (isStopped) stoppedIds.add(running.ID);
   return isStopped;
 }
 
+/** Creates, updates or replaces one service, or keeps it, and records that in the wave. */
 async function change(
   manager: ConnectedMachine,
   spec: ServiceSpec,
@@ -151,23 +160,24 @@ async function change(
   context: StepContext,
 ): Promise<void> {
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
-  // A move or restore may have begun since the deployment has.
+  // A move or restore of a volume may have stopped the service since the deployment began.
   if (running)
     assertNotStopped(running.Spec, environment, { subject: subjectName(stack), step: 'changing its services' });
   const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
-  const times = forced.get(spec.Name);
-  const kind = changeOf(running, spec, networkNames, times);
-  // The login may have changed, which can't be read from a service. Sending it again restarts nothing, except for jobs.
-  // But it overwrites the previous spec, which a service that this run has updated may need for a rollback.
-  const isUntouched = running !== undefined && !previousVersions.has(running.ID);
-  const renewsLogin = kind === 'keep' && authentication !== undefined && !isJob(spec.Mode) && isUntouched;
+  const forceUpdate = forced.get(spec.Name);
+  const kind = changeOf(running, spec, networkNames, forceUpdate);
+  // An unchanged service is sent its registry login again, as the login may have changed, and can't be read from a
+  // service. That restarts no task. There are two exceptions: a job, which would run again; and a service that this run
+  // has updated, as it may need its previous spec for a rollback, which another update would overwrite.
+  const isNotYetUpdated = running !== undefined && !previousVersions.has(running.ID);
+  const renewsLogin = kind === 'keep' && authentication !== undefined && !isJob(spec.Mode) && isNotYetUpdated;
   if (renewsLogin && jobStateOf(running.Spec).isRunning) {
     context.warn(`${spec.Name} is running, so it keeps its registry login until the stack is deployed again`);
   } else if (running && (kind === 'update' || renewsLogin)) {
     if (kind === 'update') context.status(`changing the service ${spec.Name}`);
     previousVersions.set(running.ID, running.Version.Index);
     unchangedChecks.set(spec.Name, ({ PreviousSpec }) => canonical(PreviousSpec) === canonical(running.Spec));
-    const update = { spec: updateFor(running, spec, networkNames, times), authentication };
+    const update = { spec: updateFor(running, spec, networkNames, forceUpdate), authentication };
     await manager.api.serviceUpdate(running.ID, running.Version.Index, update, { signal: context.signal });
     return;
   }
@@ -176,6 +186,7 @@ async function change(
     removed.set(spec.Name, withoutUpdateStop(running.Spec));
     await removeService(manager, running, context);
   }
+  // A kept service is unchanged while it has the same spec, and a new one while it has no previous spec.
   unchangedChecks.set(spec.Name, (now) => {
     return kind === 'keep' ? canonical(now.Spec) === canonical(running?.Spec) : !now.PreviousSpec;
   });
@@ -211,7 +222,7 @@ async function waitForStorage(
     const { services, tasks, nodes } = await readSwarm((work) => work(manager), context);
     return unfinished(tasks, nodes).filter(
       ({ ServiceID, Spec }) =>
-        !services.some(({ ID }) => ID === ServiceID) && storageOf(Spec).some((place) => wanted.includes(place)),
+        !services.some(({ ID }) => ID === ServiceID) && storageOf(Spec).some((source) => wanted.includes(source)),
     );
   };
   const graces = (await readUsers()).map(({ Spec }) => graceSecondsOf(Spec));
@@ -223,10 +234,10 @@ async function waitForStorage(
     fix: 'find out why these tasks don’t stop (docker stack ps), then run it again',
   };
   await waitUntil(wait, context, async (): Promise<Observation<true>> => {
-    const left = await readUsers();
-    return left.length === 0
+    const users = await readUsers();
+    return users.length === 0
       ? { done: true }
-      : { pending: left.map(({ ID }) => `task ${ID} is still running`).join(', ') };
+      : { pending: users.map(({ ID }) => `task ${ID} is still running`).join(', ') };
   });
 }
 
@@ -265,7 +276,10 @@ export async function assertUnchanged(
   }
 }
 
-/** Removes services of the stack that are no longer wanted. @param removed receives their specs, by name */
+/**
+ * Removes the services of the stack that are no longer wanted.
+ * @param removed receives their specs, by name
+ */
 export async function pruneServices(
   manager: ConnectedMachine,
   stack: string,
@@ -281,8 +295,8 @@ export async function pruneServices(
 }
 
 /**
- * Removes services of other stacks that write to the volumes of a wave. Pulumi deletes their stack at the end of the run,
- * and two databases must never run on the same files.
+ * Removes the named services of other stacks if they have a name, port or volume of the wave's services. Pulumi only
+ * deletes their stack at the end of the run, and two databases must never run on the same files.
  */
 export async function removePredecessors(
   manager: ConnectedMachine,

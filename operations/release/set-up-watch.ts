@@ -1,4 +1,11 @@
-/** Follows the first task of each new database until it listens. A record in the swarm lets the next run go on. */
+/**
+ * Follows the "set-up" of each new database: its first task creates users and tables on the empty volume, and only then
+ * listens. If that task ends in between, the set-up is "cut short". The next task would find files, skip the set-up,
+ * and run without its tables, so the release has to fail.
+ *
+ * A release calls `resume` and `expect` before its first update. Its waits then call `check` and `judge` after each
+ * reading of the tasks. Running set-ups are recorded in the swarm, so that the next run can go on following them.
+ */
 import type { ApiNode, ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { type Content, contentOf, type Disk, mayHaveFiles } from '../../core/swarm/data/places';
@@ -31,10 +38,11 @@ export class SetUpWatch implements SetUps {
   private running: SetUp[] = [];
   /** The databases whose first task is still to start. */
   private expected: NewDatabase[] = [];
-  /** Ids of the tasks that are no first tasks. */
+  /** Ids of the tasks that can't begin a set-up: they had started before this release, or have begun one already. */
   private ignored = new Set<string>();
-  /** By the id of the task. Times are in milliseconds since 1970. */
+  /** The checks of each running set-up, by the id of its task. Times are in milliseconds since 1970. */
   private readonly checks = new Map<string, { firstAt: number; lastAt: number; hadFiles: boolean }>();
+  /** The set-ups as the swarm's record has them, in a form that can be compared. */
   private recorded = canonical([]);
 
   constructor(
@@ -43,12 +51,18 @@ export class SetUpWatch implements SetUps {
     private readonly context: StepContext,
   ) {}
 
-  /** Names of the services. A check such as `pg_isready` passes during the set-up, as it asks a temporary server. */
+  /**
+   * Names of the services that are setting up. Their health checks don't show that: `pg_isready`, for example, passes
+   * during the set-up, as it asks a temporary server.
+   */
   get underWay(): string[] {
     return this.running.map(({ service }) => service);
   }
 
-  /** Takes up the set-ups of an earlier run whose tasks still run. Nobody has seen how the others have ended. */
+  /**
+   * Goes on following the set-ups of an earlier run whose tasks still run. If such a task has ended and may have left
+   * files, only warns, as nobody has seen whether it finished.
+   */
   async resume({ setUps = [] }: History, swarm: SwarmSnapshot, disks: readonly Disk[]): Promise<void> {
     this.recorded = canonical(setUps);
     this.ignored = new Set(swarm.tasks.filter(hasStarted).map(({ ID }) => ID));
@@ -60,6 +74,7 @@ export class SetUpWatch implements SetUps {
     await this.check(swarm);
   }
 
+  /** Announces the databases that this release starts for the first time. */
   expect(databases: readonly NewDatabase[]): void {
     this.expected = databases.filter(({ service }) => !this.underWay.includes(service));
   }
@@ -69,6 +84,7 @@ export class SetUpWatch implements SetUps {
     if (this.running.length > 0) await this.check(await readStack(this.stack, this.access.onManager, this.context));
   }
 
+  /** Notices the first tasks that have started, checks the running set-ups, and updates the record in the swarm. */
   async check(swarm: SwarmSnapshot): Promise<void> {
     for (const database of this.expected) {
       const task = this.nextTaskOf(database, swarm);
@@ -86,8 +102,8 @@ export class SetUpWatch implements SetUps {
     const task = this.cutShort.find((one) => one.service === service.name)?.task;
     if (task) {
       const { cause, fix } = describeEarlyEnd(task);
-      const known = service.errors.length > 0 ? service.errors : [reasonOf(task) ?? []].flat();
-      return { ...service, failed: true, early: false, suspect: task, errors: [...known, cause], fix };
+      const taskErrors = service.errors.length > 0 ? service.errors : [reasonOf(task) ?? []].flat();
+      return { ...service, failed: true, early: false, suspect: task, errors: [...taskErrors, cause], fix };
     }
     if (!this.underWay.includes(service.name)) return service;
     const waitsFor = service.waitsFor ?? 'not listening yet';
@@ -126,12 +142,14 @@ export class SetUpWatch implements SetUps {
     const service = serviceNamed(setUp.service, swarm);
     const servers = service ? runningTasks([task], [node]).map((running) => ({ ...running, service, task })) : [];
     const [server] = await tryServers(servers, [], { machineOf: this.access.machineOf, signal: this.context.signal });
-    // The program doesn't declare that node, so waiting would show nothing.
+    // Without a login to the task's node, which the program doesn't declare, waiting would show nothing.
     if (server?.lacksLogin) return 'not followed';
     const listens = listensForOthers(server?.reading) || server?.reading?.hasOwnSocket === true;
     const contents = listens ? [] : await this.readContents(setUp, node);
     const hasFiles = contents.includes('files');
     this.checks.set(task.ID, { firstAt, lastAt: Date.now(), hadFiles: hasFiles });
+    // If the files were first seen after the task ended, and a next task has started, either task may have written
+    // them.
     const isAmbiguous = hasEnded && hasFiles && !hadFiles && this.nextTaskOf(setUp, swarm) !== undefined;
     return judgeSetUp({ listens, hasEnded, contents, isAmbiguous, seconds: (Date.now() - firstAt) / 1000 });
   }

@@ -1,4 +1,8 @@
-/** Keeps a release from interrupting the set-up of a database, and from starting on what an interrupted one has left. */
+/**
+ * Protects the "set-up" of a database: the first start, in which it creates its users and tables on an empty volume
+ * (set-up-watch.ts). A release waits for a running set-up instead of interrupting it. If a set-up was cut short, its
+ * files are marked, so that no later release starts on them.
+ */
 import { firstLineOf } from '../../core/errors';
 import { placeText } from '../../core/swarm/data/describe';
 import { describeHalfSetUp, writtenPlaces } from '../../core/swarm/data/half-set-up';
@@ -43,9 +47,8 @@ export async function resumeSetUps(
 }
 
 /**
- * Ends a failed release: removes the services whose set-up was cut short, so that nothing is stored in a half-made
- * database, and marks their files.
- * @returns lines for the error
+ * Called when a release is undone. Removes the services whose set-up was cut short, so that nothing is stored in a
+ * half-made database, and marks their files. Adds lines for the release's error to the aftermath.
  */
 export async function discardHalfSetUp(
   watch: SetUpWatch,
@@ -54,12 +57,14 @@ export async function discardHalfSetUp(
   access: DataAccess,
   context: StepContext,
 ): Promise<void> {
-  // The record of a set-up that has finished meanwhile would only cost the next run a warning.
+  // Updates the swarm's record of set-ups. If that fails, a finished set-up stays in it, which only costs the next run
+  // a warning.
   await watch.refresh().catch(() => undefined);
   for (const setUp of watch.cutShort) {
     try {
       const service = serviceNamed(setUp.service, await readStack(watch.stack, access.onManager, context));
-      // The undoing of the release may have taken the service back to another volume or folder.
+      // The service is only removed if it still writes to the half-made files. Undoing the release may have taken it
+      // back to another volume or folder.
       const written = writtenPlaces(service ? [service.Spec] : [], inventory);
       if (service && written.some((one) => setUp.places.some((place) => isWithinPlace(one, place)))) {
         await showLastLog(setUp.service, setUp.task, access.onManager, context);
@@ -85,10 +90,10 @@ async function markHalfSetUp(
   const reader = new NodeReader(machineOf, signal);
   await reader.readDisks([node], places);
   const { ssh } = await reader.connect(node);
-  const found = places.map((place) => ({ place, node, markers: halfSetUpMarkers(place, reader.disks.get(node.ID)) }));
-  for (const { markers } of found) {
+  const marked = places.map((place) => ({ place, node, markers: halfSetUpMarkers(place, reader.disks.get(node.ID)) }));
+  for (const { markers } of marked) {
     if (markers.length === 0) throw new Error('its files can’t be reached');
     for (const { root, path } of markers) await runOnFiles(ssh, 'mark_within', [root, path], signal);
   }
-  return describeHalfSetUp(found, environment);
+  return describeHalfSetUp(marked, environment);
 }

@@ -1,8 +1,11 @@
 /**
- * Keeps swarm from stopping an old task for a successor that fails its health check. If an unhealthy container exits
- * with 0, as Apache does, Docker reports its task as running for a moment (moby,
- * daemon/cluster/executor/container/controller.go, Start). Docker waits two seconds before it stops that container,
- * and a rollback within this time ends the update before the wrong report.
+ * Keeps swarm from stopping an old task for a "successor" that fails its health check. A successor is the new task of a
+ * start-first update, which starts beside the old one.
+ *
+ * If an unhealthy container exits with 0, as Apache does, Docker reports its task as running for a moment (moby,
+ * daemon/cluster/executor/container/controller.go, Start), and swarm stops the old task. But Docker waits two seconds
+ * before it stops an unhealthy container. So this watch inspects the containers of successors, and rolls the service
+ * back within that time, which ends the update before the wrong report.
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
@@ -27,8 +30,8 @@ import { rollBack, type Wave } from './services';
 /** Pause between two searches for new tasks. */
 const SEARCH_MS = 1000;
 
-/** Pause between two looks at a container. It leaves most of the two seconds to the rollback. */
-const LOOK_MS = 250;
+/** Pause between two inspections of a container. It leaves most of the two seconds to the rollback. */
+const INSPECT_MS = 250;
 
 interface Successor {
   service: ApiService;
@@ -40,23 +43,25 @@ interface Successor {
 
 /** Runs beside the whole release, which may be busy with another service when a container becomes unhealthy. */
 export class SuccessorWatch {
-  /** By the id of the task, as of the last search. */
+  /** The successors that the last search has found, by the id of the task. */
   private successors = new Map<string, Successor>();
-  /** Ids of the tasks whose containers are being looked at. */
+  /** Ids of the tasks whose containers are being inspected. */
   private readonly followed = new Set<string>();
-  /** By the id of the service. */
+  /** Why this watch has rolled a service back, by the id of the service. */
   private readonly unhealthy = new Map<string, Pick<ServiceConvergence, 'suspect' | 'errors' | 'knownCause'>>();
   private readonly ended = new AbortController();
   private readonly context: StepContext;
 
-  /** @param mayStay returns true for a service that the undoing of the release may leave in its new version */
+  /**
+   * @param mayStay returns true for a service that may keep its new version after a failure, so it isn't rolled back
+   */
   constructor(
     private readonly wave: Wave,
     private readonly mayStay: (service: string) => boolean,
     private readonly access: DataAccess,
     context: StepContext,
   ) {
-    // Each task has a timer and a request.
+    // Each followed task adds listeners to the signal, for a timer and a request.
     setMaxListeners(Infinity, this.ended.signal);
     this.context = { ...context, signal: this.ended.signal };
   }
@@ -77,13 +82,16 @@ export class SuccessorWatch {
   /** Names the unhealthy task of each service that was rolled back here. Swarm only knows of a rollback on request. */
   withCauses(convergence: Convergence): Convergence {
     const services = convergence.services.map((service): ServiceConvergence => {
-      const found = this.unhealthy.get(service.id);
-      return found ? { ...service, ...found, failed: true, early: false, fix: undefined } : service;
+      const cause = this.unhealthy.get(service.id);
+      return cause ? { ...service, ...cause, failed: true, early: false, fix: undefined } : service;
     });
     return convergenceOf(services);
   }
 
-  /** Errors are left to the release, which asks the same machines, and undoes an update that swarm has paused. */
+  /**
+   * Repeats `work` while it is needed, and ignores its errors. The release asks the same machines and reports their
+   * failures, and it undoes an update that swarm has paused.
+   */
   private async repeat(pauseMs: number, isNeeded: () => boolean, work: () => Promise<void>): Promise<void> {
     const { signal } = this.context;
     while (!signal.aborted && isNeeded())
@@ -96,11 +104,11 @@ export class SuccessorWatch {
     const { manager, swarm } = await this.access
       .onManager(async (one) => ({ manager: one, swarm: await readStack(stack, (work) => work(one), this.context) }))
       .catch((error: unknown) => {
-        // Another wait for a manager would outlast the release.
+        // Without a manager the watch ends, as another wait for one would outlast the release.
         if (error instanceof NoManager) this.stop();
         throw error;
       });
-    const found = swarm.services
+    const starting = swarm.services
       .filter((service) => previousVersions.has(service.ID) && unchangedChecks.get(service.Spec.Name)?.(service))
       .filter((service) => canRollBackAtOnce(service, specs, swarm))
       .flatMap((service) =>
@@ -109,24 +117,27 @@ export class SuccessorWatch {
           return node && isReady(node) ? { service, task, node, manager } : [];
         }),
       );
-    this.successors = new Map(found.map((successor) => [successor.task.ID, successor]));
-    for (const { task, node } of found) if (!this.followed.has(task.ID)) void this.follow(task.ID, node);
+    this.successors = new Map(starting.map((successor) => [successor.task.ID, successor]));
+    for (const { task, node } of starting) if (!this.followed.has(task.ID)) void this.follow(task.ID, node);
   }
 
-  /** Tries only one login for each task, as a node may ban a computer after several failed ones. */
+  /**
+   * Inspects a task's container for as long as the task is a successor. Tries only one login for each task, as a node
+   * may ban a computer after several failed ones.
+   */
   private async follow(taskId: string, node: ApiNode): Promise<void> {
     this.followed.add(taskId);
     const machine = await this.access.machineOf(node).catch(() => undefined);
     if (!machine) return;
     await this.repeat(
-      LOOK_MS,
+      INSPECT_MS,
       () => this.successors.has(taskId),
-      () => this.look(taskId, machine),
+      () => this.inspect(taskId, machine),
     );
     this.followed.delete(taskId);
   }
 
-  private async look(taskId: string, { api }: ConnectedMachine): Promise<void> {
+  private async inspect(taskId: string, { api }: ConnectedMachine): Promise<void> {
     const successor = this.successors.get(taskId);
     const id = successor?.task.Status.ContainerStatus?.ContainerID;
     if (!id) return;

@@ -1,4 +1,8 @@
-/** Asks the running databases whether they accept the logins that a release gives them. */
+/**
+ * Asks the running databases whether they accept the logins that a release gives them. A database only reads a setting
+ * such as `POSTGRES_PASSWORD` when it sets up an empty volume, so a changed password would lock its clients out. Each
+ * login is tried with try-login.sh in the database's container, and the planner decides on the answers.
+ */
 import { contentBytes } from '../../core/compose/objects/content';
 import { firstLineOf } from '../../core/errors';
 import { scriptCall } from '../../core/ssh/script';
@@ -21,7 +25,10 @@ import tryLoginScript from './try-login.sh';
 
 type Objects = NonNullable<ReleaseRequest['objects']>;
 
-/** @param data undefined for a service that was deployed by hand */
+/**
+ * Returns each login to try, with the database's answer.
+ * @param data undefined for a service that was deployed by hand
+ */
 export function tryLogins(
   { objects = [] }: ReleaseRequest,
   data: StackData | undefined,
@@ -61,11 +68,14 @@ async function tryLogin(
   }
 }
 
-/** Returns undefined for a file whose content the release doesn't have, such as a secret in a rollback. */
+/**
+ * Returns the value of a variable, or the content of the config or secret that it names. Undefined if the release
+ * doesn't have that content, as with a secret in a rollback.
+ */
 function textOf({ value, isFile }: Setting, objects: Objects): string | undefined {
   if (!isFile) return value && withoutEscapes(value);
   const object = objects.find(({ name }) => name === value);
-  // The images read the file as a shell does.
+  // Drops the newlines at the end, as the databases' images read the file with a shell, which does the same.
   return object && contentBytes(object.data).toString().replace(/\n+$/, '');
 }
 

@@ -1,4 +1,8 @@
-/** Takes a failed deployment back, unless the compose file sets another failure action. */
+/**
+ * Takes a failed deployment back, unless the compose file sets another failure action. `planUndo` decides what becomes
+ * of each service, and this file does it: updated services return to their previous specs, new ones are removed, and
+ * removed ones are created again. Databases go back first, as many clients exit without them.
+ */
 import { commandLine } from '../../core/command-line';
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
@@ -41,17 +45,17 @@ interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven'
   wave: Wave;
   /** The stack before the release. */
   found: StackView;
-  /** Ids of services. */
+  /** Ids of the services that have failed. */
   failed: ReadonlySet<string>;
   /** The tasks whose logs may say why those services have failed. */
   suspects: readonly ApiTask[];
-  /** Returns those of these services that the others need as their databases. */
+  /** Returns the services among `names` that the other ones need as their databases. */
   databasesAmong: (names: readonly string[]) => readonly string[];
-  /** For the previous version. */
+  /** What the servers have to do once they run their previous version. */
   demands: ServerDemands;
 }
 
-/** @returns what has become of the services, as parts of the error; empty if nothing was changed */
+/** @returns what has become of the services, as lines for the error; empty if nothing was changed */
 export async function undoDeployment(
   { wave, found, failed, suspects, downgrades, unproven, busy, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
@@ -65,7 +69,7 @@ export async function undoDeployment(
     const services = now.services.filter(({ ID }) => wave.stack !== undefined || wave.previousVersions.has(ID));
     const updated = new Map(
       services.flatMap(({ ID, PreviousSpec }) => {
-        // The runs of a scheduled job overwrite its previous spec.
+        // Prefers the spec from before the release, as the runs of a scheduled job overwrite its `PreviousSpec`.
         const previous = found.services.find((service) => service.ID === ID)?.Spec ?? PreviousSpec;
         return previous && wave.previousVersions.has(ID) ? [[ID, withoutUpdateStop(previous)] as const] : [];
       }),
@@ -77,46 +81,49 @@ export async function undoDeployment(
       .map(({ ID }) => updated.get(ID))
       .filter((previous) => previous !== undefined);
     const slow = slowToRevert(plan, services);
-    const before = new Set(tasks.map(({ ID }) => ID));
+    const earlierTaskIds = new Set(tasks.map(({ ID }) => ID));
     // Only wait for services that ran before the deployment: the rollback won't repair the others.
     const working = workingIn(found);
-    const alone = plan.reverted.filter((one) => canReturnAlone(one, services)).map(({ Spec }) => Spec.Name);
-    const databases = databasesAmong(alone).filter((name) => working.includes(name));
+    const ableToReturnAlone = plan.reverted.filter((one) => canReturnAlone(one, services)).map(({ Spec }) => Spec.Name);
+    const databases = databasesAmong(ableToReturnAlone).filter((name) => working.includes(name));
     for (const { ID, Spec } of plan.discarded) {
       const suspect = suspects.find(({ ServiceID }) => ServiceID === ID);
       if (suspect) await showLastLog(Spec.Name, suspect, onManager, context);
     }
-    const [first, rest] = splitOff(databases, { ...plan, slow });
+    const [databaseReversal, otherReversal] = splitOff(databases, { ...plan, slow });
     try {
-      await revert(first, wave, onManager, context);
-      await waitForPrevious(wave, databases, before, demands, access, context);
+      await revert(databaseReversal, wave, onManager, context);
+      await waitForPrevious(wave, databases, earlierTaskIds, demands, access, context);
     } finally {
-      await revert(rest, wave, onManager, context);
+      await revert(otherReversal, wave, onManager, context);
     }
+    // Scheduled jobs go back by an ordinary update, as their `PreviousSpec` may be that of a run.
     if (scheduled.length > 0)
       await onManager((manager) => applyServices(manager, newWave({ ...wave, specs: scheduled }), context));
     const selfReverted = services.filter(
       ({ ID, UpdateStatus }) => updated.has(ID) && UpdateStatus?.State.startsWith('rollback'),
     );
-    const back = [
+    const revertedNames = [
       ...[...plan.reverted, ...selfReverted].map(({ Spec }) => Spec.Name),
       ...plan.restored.map(({ Name }) => Name),
     ];
-    const returning = new Set([...back, ...slow.map(({ Name }) => Name)]);
+    const returning = new Set([...revertedNames, ...slow.map(({ Name }) => Name)]);
     const awaited = working.filter((name) => returning.has(name));
-    const missing = await waitForPrevious(wave, awaited, before, demands, access, context);
+    const notBackLines = await waitForPrevious(wave, awaited, earlierTaskIds, demands, access, context);
     const predecessors = plan.restored.filter((spec) => stackOf(spec) !== wave.stack).map(({ Name }) => Name);
-    missing.push(
-      ...(await waitForPrevious({ ...wave, stack: undefined }, predecessors, before, demands, access, context)),
+    notBackLines.push(
+      ...(await waitForPrevious({ ...wave, stack: undefined }, predecessors, earlierTaskIds, demands, access, context)),
     );
-    // Skip failed services that aren't rolled back: any change would make swarm continue their paused update.
-    const settled = services.filter(
+    // A service that was stopped for its update or rollback has that stopped spec as its `PreviousSpec`, which is
+    // overwritten here. Failed services that aren't rolled back are skipped: any change would make swarm continue their
+    // paused update.
+    const stoppedOnTheWay = services.filter(
       (service) => isAmong(slow, service) || (wave.stoppedIds.has(service.ID) && !failed.has(service.ID)),
     );
-    for (const { ID } of settled) await overwriteStoppedPreviousSpec(onManager, ID, context);
+    for (const { ID } of stoppedOnTheWay) await overwriteStoppedPreviousSpec(onManager, ID, context);
     const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
-    const ran = jobs.flatMap((job) => runOf(job, tasks));
-    return [...outcomeOf(back, plan, wave.environment), ...ran, ...missing];
+    const jobLines = jobs.flatMap((job) => runOf(job, tasks));
+    return [...outcomeOf(revertedNames, plan, wave.environment), ...jobLines, ...notBackLines];
   } catch (error) {
     context.signal.throwIfAborted();
     return [`the rollback failed too: ${messageOf(error)}`];
@@ -149,6 +156,7 @@ function isAmong(specs: readonly ServiceSpec[], { Spec }: ApiService): boolean {
   return specs.some(({ Name }) => Name === Spec.Name);
 }
 
+/** Returns the names of the services that had converged, or were only stopped for an update. */
 function workingIn({ services, tasks, nodes }: StackView): string[] {
   const stopped = services.filter(({ Spec }) => isStoppedForUpdate(Spec)).map(({ ID }) => ID);
   return judgeConvergence(services, tasks, nodes)
@@ -157,19 +165,19 @@ function workingIn({ services, tasks, nodes }: StackView): string[] {
 }
 
 interface Reversal extends Pick<UndoPlan, 'reverted' | 'discarded' | 'restored'> {
-  /** See {@link slowToRevert}. */
+  /** Previous specs that are applied by an ordinary update; see {@link slowToRevert}. */
   slow: readonly ServiceSpec[];
 }
 
 /** Returns the reversal of the services with these names, and the rest. */
 function splitOff(names: readonly string[], all: Reversal): [Reversal, Reversal] {
-  const part = (isNamed: boolean): Pick<Reversal, 'reverted' | 'slow'> => ({
+  const select = (isNamed: boolean): Pick<Reversal, 'reverted' | 'slow'> => ({
     reverted: all.reverted.filter(({ Spec }) => names.includes(Spec.Name) === isNamed),
     slow: all.slow.filter(({ Name }) => names.includes(Name) === isNamed),
   });
   return [
-    { ...part(true), discarded: [], restored: [] },
-    { ...all, ...part(false) },
+    { ...select(true), discarded: [], restored: [] },
+    { ...all, ...select(false) },
   ];
 }
 
@@ -187,8 +195,8 @@ async function revert(
   }
   const slowWave = newWave({ ...wave, specs: slow, forced: new Map() });
   const slowDone = slow.length > 0 ? onManager((manager) => applyServices(manager, slowWave, context)) : undefined;
-  const others = reverted.filter((service) => !isScheduled(service.Spec) && !isAmong(slow, service));
-  const rollbacks = others.map(async (service) => {
+  const revertedBySwarm = reverted.filter((service) => !isScheduled(service.Spec) && !isAmong(slow, service));
+  const rollbacks = revertedBySwarm.map(async (service) => {
     context.status(`rolling back the service ${service.Spec.Name}`);
     // A port may have moved from one service to another, which has to release it first.
     const attempt = (): Promise<void> =>
@@ -198,7 +206,7 @@ async function revert(
       await slowDone.then(attempt);
     });
   });
-  // No failure may end the run while a service is stopped.
+  // Waits for all of them even if one fails, so that the run doesn't end while a service is stopped.
   const results = await Promise.allSettled([slowDone, ...rollbacks]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   for (const spec of restored) {
@@ -208,7 +216,11 @@ async function revert(
   }
 }
 
-/** @param before ids of the tasks so far, whose failures don't count @returns a line for each service that doesn't come back */
+/**
+ * Waits for services that have returned to their previous version.
+ * @param before ids of the tasks so far, whose failures don't count
+ * @returns a line for each service that doesn't come back
+ */
 async function waitForPrevious(
   { stack, limitSeconds }: Wave,
   names: readonly string[],
@@ -237,10 +249,16 @@ function describePrevious({ line, errors, states, isServerFault }: ServiceConver
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
-function outcomeOf(back: readonly string[], { discarded, upgraded, paused }: UndoPlan, environment: string): string[] {
-  const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !back.includes(name));
+function outcomeOf(
+  revertedNames: readonly string[],
+  { discarded, upgraded, paused }: UndoPlan,
+  environment: string,
+): string[] {
+  const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !revertedNames.includes(name));
   return [
-    ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
+    ...(revertedNames.length > 0
+      ? [`rolled back to the previous version: ${revertedNames.toSorted().join(', ')}`]
+      : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
     ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
     ...paused.flatMap(({ Spec }) => [

@@ -1,4 +1,8 @@
-/** Reads and writes the record of a deployment that has left something unfinished (core/swarm/releases/unfinished.ts). */
+/**
+ * Reads and writes the swarm's record of the resources that have failed in a deployment, which `status` shows
+ * (core/swarm/releases/unfinished.ts). The record is a config, and a config can't be changed, so a change creates a new
+ * one and removes the old ones.
+ */
 import { type EngineApi } from '../../core/docker/engine-api';
 import { type ApiSwarmFile } from '../../core/docker/types';
 import { GUEST_LABEL, guestOf } from '../../core/swarm/guests';
@@ -18,7 +22,7 @@ export async function readUnfinishedDeployment(access: RecordAccess): Promise<Un
   return unfinishedAmong(await access.onManager(({ api }) => ownConfigs(api, access)));
 }
 
-/** The owner and each guest have a record of their own. */
+/** Returns the configs with this environment's record. The swarm's owner and each guest have a record of their own. */
 async function ownConfigs(api: EngineApi, { guest, signal }: RecordAccess): Promise<ApiSwarmFile[]> {
   const configs = await api.configs({ label: [UNFINISHED_LABEL] }, { signal });
   return configs.filter(({ Spec }) => guestOf(Spec) === guest);

@@ -1,4 +1,8 @@
-/** Finds the published ports that have never answered, for the record of a release. */
+/**
+ * Finds the published ports on which nothing has ever answered, after a release has passed. The release records them,
+ * so that they need not answer in a later restart or rollback. A port is "optional" if the release didn't have to wait
+ * for it: the firewall closes it to other machines, and it has never answered.
+ */
 import { withFix } from '../../core/errors';
 import { describePorts } from '../../core/hosts/published-ports';
 import { currentRelease } from '../../core/swarm/releases/history';
@@ -10,7 +14,7 @@ import { readStack } from '../services/view';
 import { answeredPortsOf } from './judge';
 import type { Passed, ReleaseRequest } from './request';
 
-/** Warns of the optional ports that the last release hasn't recorded as unused. @returns ids */
+/** Returns the ids of the unused ports. Warns of each optional one that the last release hasn't recorded as unused. */
 export async function findUnusedPorts(
   { stack, history, optionalPorts = [] }: ReleaseRequest,
   { specs, answeredPorts }: Passed,
@@ -20,7 +24,8 @@ export async function findUnusedPorts(
   const current = currentRelease(history);
   const candidates = neverAnswered(tcpPortsOf(specs), current).filter((port) => !isAmong(port, answeredPorts));
   if (candidates.length === 0) return [];
-  // The judge hasn't waited for these ports, and may have looked only in the first second of their tasks.
+  // Tries these ports once more. The release hasn't waited for them, and may only have tried them in the first second
+  // of their tasks.
   const view = await readStack(stack, onManager, context);
   const servers = view.services
     .filter(({ Spec }) => candidates.some(({ service }) => service === Spec.Name))
