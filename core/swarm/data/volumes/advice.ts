@@ -12,7 +12,10 @@ export function useCopyCommand(environment: string, volume: string): string {
   return moveCommand(environment, volume, '<node>', '<node>');
 }
 
-/** Returns the command that removes the old copy on a node, or with `kept`, what restores and moves have kept there. */
+/**
+ * Returns the command that removes a volume's old copy on a node. With `kept`, it removes the earlier files that
+ * restores and moves have set aside there.
+ */
 export function removeCommand(environment: string, volume: string, node: string, { kept = false } = {}): string {
   return `${commandLine('volumes remove', environment, volume, '--node', node)}${kept ? ' --kept' : ''}`;
 }
@@ -45,7 +48,7 @@ export function folderMove(folder: string): string {
   return `copy or restore ${folder} to another node, and give its service a constraint for that node`;
 }
 
-/** Returns the change of a compose file after which a declared volume is an existing one. */
+/** Returns the edit of a compose file with which the declared volume `to` uses the existing volume `from`. */
 export function namingLine(from: { volume: string; hasDevice: boolean }, to: { stack: string; key: string }): string {
   const driver = from.hasDevice ? ' and its former `driver_opts`' : '';
   return `set \`name: ${from.volume}\`${driver} under volumes.${to.key} in the compose file of ${to.stack}`;

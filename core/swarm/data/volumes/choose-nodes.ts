@@ -1,6 +1,7 @@
 /**
- * Chooses the nodes for a new pinned volume. Swarm's scheduler can't: it places each service alone, also those that
- * share the volume, and the service would run without its pin at first.
+ * Chooses the nodes for a service with a new volume, so that it can be pinned before its first start. Swarm's scheduler
+ * can't make that choice: it could put two services that share the volume on different nodes, and the service would run
+ * without its pin at first.
  */
 import { dockerArchitecture } from '../../../docker/architectures';
 import type { ApiNode, ServiceSpec } from '../../../docker/types';
@@ -9,7 +10,7 @@ import { compareNames, nameOf, takesTasks } from '../../nodes';
 import { isWanted } from '../../services/tasks';
 import type { SwarmSnapshot } from '../../snapshot';
 
-/** What runs on a node, or is about to: a service for each task. */
+/** Lists what runs on a node, or is about to: for each task, the spec of its service. */
 export type Load = (node: ApiNode) => readonly ServiceSpec[];
 
 export function loadIn({ services, tasks }: SwarmSnapshot): Load {
@@ -29,14 +30,16 @@ export function rankNodes(
   preferences: readonly ((node: ApiNode) => boolean)[] = [],
 ): ApiNode[] {
   const scored = nodes.map((node) => {
-    const others = load(node).filter(({ Name }) => Name !== spec.Name);
-    const canRun = takesTasks(node) && hasPlatform(node, spec) && hasRoom(node, spec, others);
-    const failed = [canRun, ...preferences.map((isPreferred) => isPreferred(node))].map((isMet) => Number(!isMet));
-    return { node, failed: failed.join(''), tasks: others.length };
+    const otherTasks = load(node).filter(({ Name }) => Name !== spec.Name);
+    const canRun = takesTasks(node) && hasPlatform(node, spec) && hasRoom(node, spec, otherTasks);
+    const criteria = [canRun, ...preferences.map((isPreferred) => isPreferred(node))];
+    // One digit for each criterion, 0 if it is met. So `001` sorts before `010`.
+    const sortKey = criteria.map((isMet) => Number(!isMet)).join('');
+    return { node, sortKey, tasks: otherTasks.length };
   });
   scored.sort(
     (one, other) =>
-      one.failed.localeCompare(other.failed) ||
+      one.sortKey.localeCompare(other.sortKey) ||
       one.tasks - other.tasks ||
       compareNames(nameOf(one.node), nameOf(other.node)),
   );
@@ -47,7 +50,10 @@ export function replicasOf({ Mode }: ServiceSpec): number {
   return Math.max(1, Mode.Replicated?.Replicas ?? 1);
 }
 
-/** Returns the fewest nodes that can run all replicas. On one node, they all see the same data. */
+/**
+ * Returns the fewest nodes that can run all replicas. That is one node, where they all see the same data, unless a port
+ * in host mode or `max_replicas_per_node` spreads them.
+ */
 export function nodesNeeded(spec: ServiceSpec): number {
   const perNode = hostPorts(spec).length > 0 ? 1 : (spec.TaskTemplate.Placement?.MaxReplicas ?? 0);
   return perNode === 0 ? 1 : Math.ceil(replicasOf(spec) / perNode);
@@ -59,6 +65,9 @@ export function hasPlatform({ Description }: ApiNode, { TaskTemplate }: ServiceS
   return platforms.length === 0 || platforms.some(({ Architecture }) => !Architecture || Architecture === architecture);
 }
 
+/**
+ * True if the node's other tasks leave the service its ports in host mode, and the CPUs and memory that it reserves.
+ */
 function hasRoom({ Description }: ApiNode, spec: ServiceSpec, others: readonly ServiceSpec[]): boolean {
   const taken = others.flatMap(hostPorts);
   if (hostPorts(spec).some((port) => taken.includes(port))) return false;

@@ -1,4 +1,4 @@
-/** Decides on which nodes a volume in use is emptied. */
+/** Decides on which nodes the command `volumes empty` deletes the files of a volume that services use. */
 import type { ApiNode } from '../../../docker/types';
 import { nearest } from '../../../text/suggest';
 import { takesTasks } from '../../nodes';
@@ -9,7 +9,8 @@ import { liveNodes, nodesText } from './location';
 import { disposableOf } from './marks';
 
 /**
- * Returns the nodes whose copies the volume's services may get. Old copies stay.
+ * Returns the nodes with the live copy; old copies keep their files. For a disposable volume, returns all nodes with a
+ * copy, as its services may start on any of them.
  * @param copies the nodes that have the volume
  * @throws StepError if no service uses the volume, or if its services couldn't start again
  */

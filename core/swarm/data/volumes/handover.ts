@@ -1,4 +1,7 @@
-/** Decides what a move or a restore of a volume changes: which services stop, and which volumes go along. */
+/**
+ * Plans a "handover": after a move or a restore, another copy of a volume becomes the live one. Decides which services
+ * stop, which follow to the new node, and which other volumes go along.
+ */
 import type { ApiNode, ApiService, ServiceSpec } from '../../../docker/types';
 import { type Step, StepError } from '../../../errors';
 import { lacksImageOf } from '../../missing-images';
@@ -37,8 +40,9 @@ export function refusal(volume: string, cause: string, fix: string): StepError {
 }
 
 /**
- * Plans that a local volume's copy on `target` becomes live.
- * @param isReplaced true for the nodes whose copies are live no longer
+ * Plans that a local volume's copy on `target` becomes live. For example, `shop_web` mounts `shop_uploads` and
+ * `shop_cache` on node1. If `shop_uploads` moves to node2, the service follows, so `shop_cache` has to move too.
+ * @param isReplaced returns true for a node whose copy stops being live
  * @throws StepError if a service can't follow
  */
 export function planHandover(
@@ -55,13 +59,14 @@ export function planHandover(
     const fix = `set ${policyLine(volume, 'pinned')} in the environment file, and run up`;
     throw refusal(volume, 'it is disposable, so its service may start on any node', fix);
   }
-  const after = (nodes: readonly ApiNode[]): ApiNode[] => [
+  const nodesAfter = (nodes: readonly ApiNode[]): ApiNode[] => [
     ...new Set([...nodes.filter((node) => !isReplaced(node)), target]),
   ];
   const displaced = statefulServices(snapshot).filter(
     ({ service, nodes }) =>
       nodes.some((node) => node !== target && isReplaced(node)) || lacksNode(service, nodes, target),
   );
+  // Of the services that lose or lack a node, those with this volume move, and so do all that share volumes with them.
   const moving = connected(
     displaced.filter(({ volumes }) => volumes.includes(volume)),
     displaced,
@@ -73,14 +78,14 @@ export function planHandover(
     volumes,
     folders: needed.filter(isFolder),
     stopping: usersOf(volumes, snapshot),
-    moving: moving.map((stateful) => ({ ...stateful, nodes: after(stateful.nodes) })),
-    live: new Map(volumes.map((name) => [name, after(liveNodes(name, snapshot))])),
+    moving: moving.map((stateful) => ({ ...stateful, nodes: nodesAfter(stateful.nodes) })),
+    live: new Map(volumes.map((name) => [name, nodesAfter(liveNodes(name, snapshot))])),
   };
 }
 
 /**
- * True if the target would be an additional node for a service that has too few: it has never run, or one of the nodes that
- * it is pinned to has left the swarm.
+ * True if the target would be an additional node for a service that has too few: it has never run, or one of the nodes
+ * that it is pinned to has left the swarm.
  */
 function lacksNode({ Spec }: ApiService, nodes: readonly ApiNode[], target: ApiNode): boolean {
   const expectedCount = pinOf(Spec)?.hostnames.length ?? 1;
@@ -117,14 +122,14 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
 /**
  * Returns the node to move a volume from.
  * @param copies the nodes that have a volume of this name
- * @throws StepError unless that is clear
+ * @throws StepError if no node, or more than one, may have the live copy
  */
 export function sourceOf(snapshot: SwarmSnapshot, volume: string, copies: readonly ApiNode[]): ApiNode {
   const live = liveNodes(volume, snapshot);
   const candidates = live.length > 0 ? live : candidatesWithoutLabel(usersOf([volume], snapshot), copies);
-  const [only, ...others] = candidates;
-  if (only && others.length === 0) return only;
-  const cause = only ? `${nodesText(candidates)} each have a copy` : 'no node of the swarm has its live copy';
+  const [first] = candidates;
+  if (first && candidates.length === 1) return first;
+  const cause = first ? `${nodesText(candidates)} each have a copy` : 'no node of the swarm has its live copy';
   throw refusal(
     volume,
     cause,
@@ -133,9 +138,11 @@ export function sourceOf(snapshot: SwarmSnapshot, volume: string, copies: readon
 }
 
 /**
- * Returns the copies that may be live, although no node has the label of the live copy. For a pinned service, that means
- * that its node is lost, and the other copies are old. But a move takes the label from the old node before it gives it to
- * the new one, so after an interruption the old node still counts.
+ * Returns the copies that may be live when no node has the label of the live copy.
+ * - If no service of the volume is pinned, any copy may be live.
+ * - If a service is pinned, its node is lost, and all remaining copies are old.
+ * - The exception is an interrupted move, which takes the label from the old node before it gives it to the new one.
+ *   Then the node that the pin names still counts.
  */
 function candidatesWithoutLabel(users: readonly ApiService[], copies: readonly ApiNode[]): readonly ApiNode[] {
   const pinned = users.find(({ Spec }) => pinOf(Spec))?.Spec;

@@ -1,6 +1,6 @@
 /**
- * Adds the mounts that keep an image's `VOLUME`s (../data/image-volumes.ts). A label says what was changed, so that the
- * service can still be compared with its compose file.
+ * Adds kept mounts to a service's spec, and takes them out again; ../image-volumes.ts decides which it needs. A label
+ * says what was changed, so that the service can still be compared with its compose file.
  */
 import type { ApiMount, ServiceSpec } from '../../../docker/types';
 import { isDatabaseFolder, isWithin } from '../paths';
@@ -9,11 +9,13 @@ import { mountsIn } from './local';
 const LABEL = 'pulumi-swarm.kept-mounts';
 const ORDERS = ['UpdateConfig', 'RollbackConfig'] as const;
 
+/** The content of the label. */
 interface Changes {
+  /** The paths of the kept mounts in the container. */
   targets: string[];
   /** The targets that the compose file lists as volumes without a name. */
   unnamed: string[];
-  /** The settings that had the order start-first. */
+  /** The settings whose order was changed from start-first to stop-first. */
   orders: (typeof ORDERS)[number][];
 }
 
@@ -28,8 +30,12 @@ export function keptMounts(spec: ServiceSpec): ApiMount[] {
 }
 
 /**
- * Replaces the added mounts. The old and the new task then have the same files, so the service stops first, unless it
- * shares the mount above in that way already, and is no database.
+ * Replaces the kept mounts of a service. A mount is left out if the compose file mounts anything but an unnamed volume
+ * at its path.
+ *
+ * With a kept mount, the old and the new task of an update have the same files, so start-first becomes stop-first. The
+ * order only stays if each kept mount is inside a declared mount, which both tasks share anyway, and is no database's
+ * folder.
  */
 export function withKeptMounts(service: ServiceSpec, mounts: readonly ApiMount[]): ServiceSpec {
   const spec = withoutKeptMounts(service);
@@ -48,18 +54,25 @@ export function withKeptMounts(service: ServiceSpec, mounts: readonly ApiMount[]
     orders: targets.every(mayShare) ? [] : ORDERS.filter((key) => spec[key]?.Order === 'start-first'),
   };
   const labelled = { ...spec, Labels: { ...spec.Labels, [LABEL]: JSON.stringify(changes) } };
-  return changed(labelled, changes, added, 'stop-first');
+  return withMountsAndOrder(labelled, changes, added, 'stop-first');
 }
 
+/** Undoes {@link withKeptMounts}: the spec gets its declared unnamed volumes and its order back. */
 export function withoutKeptMounts(spec: ServiceSpec): ServiceSpec {
   const changes = changesOf(spec);
   if (!changes) return spec;
   const Labels = Object.fromEntries(Object.entries(spec.Labels ?? {}).filter(([key]) => key !== LABEL));
   const unnamed = changes.unnamed.map((Target) => ({ Type: 'volume', Target }));
-  return changed({ ...spec, Labels }, changes, unnamed, 'start-first');
+  return withMountsAndOrder({ ...spec, Labels }, changes, unnamed, 'start-first');
 }
 
-function changed(spec: ServiceSpec, { targets, orders }: Changes, mounts: ApiMount[], Order: string): ServiceSpec {
+/** Replaces the mounts at `targets` by `mounts`, and gives the settings in `orders` this order. */
+function withMountsAndOrder(
+  spec: ServiceSpec,
+  { targets, orders }: Changes,
+  mounts: ApiMount[],
+  Order: string,
+): ServiceSpec {
   const { ContainerSpec } = spec.TaskTemplate;
   const Mounts = [...mountsIn(spec).filter(({ Target }) => !targets.includes(Target)), ...mounts];
   return {

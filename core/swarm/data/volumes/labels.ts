@@ -1,4 +1,7 @@
-/** The labels of nodes that say where volumes are (marks.ts). */
+/**
+ * Works out which nodes need the labels that say where volumes are. A pin's constraints refer to a label for each
+ * service and volume, and a further label marks the live copy of each volume. marks.ts has their names.
+ */
 import type { ApiNode, ServiceSpec } from '../../../docker/types';
 import { isFolder, localNames, volumeMounts, writesTo } from './local';
 import { liveLabel, pinLabel } from './marks';
@@ -10,9 +13,9 @@ export type LabelledNodes = ReadonlyMap<string, readonly Pick<ApiNode, 'ID'>[]>;
 /** Returns the nodes as they are once they have these labels. */
 export function withNodeLabels(nodes: readonly ApiNode[], wanted: LabelledNodes): ApiNode[] {
   return nodes.map((node) => {
-    const kept = Object.entries(node.Spec.Labels ?? {}).filter(([key]) => !wanted.has(key));
+    const unrelated = Object.entries(node.Spec.Labels ?? {}).filter(([key]) => !wanted.has(key));
     const added = keysOf(node, wanted).map((key) => [key, 'true'] as const);
-    return { ...node, Spec: { ...node.Spec, Labels: Object.fromEntries([...kept, ...added]) } };
+    return { ...node, Spec: { ...node.Spec, Labels: Object.fromEntries([...unrelated, ...added]) } };
   });
 }
 
@@ -21,7 +24,12 @@ export function keysOf({ ID }: ApiNode, wanted: LabelledNodes): string[] {
   return [...wanted].filter(([, nodes]) => nodes.some((node) => node.ID === ID)).map(([key]) => key);
 }
 
-/** Returns the labels for the pins of a stack, and for the live copies of its volumes. */
+/**
+ * Returns the node labels for a stack's pins, and for its live copies. A volume's live copy is on the nodes of the
+ * pinned services that write to it.
+ * @param specs all services of the stack
+ * @param placements the pinned services, each with its volumes and nodes
+ */
 export function labelsOfPlacements(specs: readonly ServiceSpec[], placements: readonly Placement[]): LabelledNodes {
   const labels = new Map<string, readonly ApiNode[]>();
   for (const { spec, volumes, nodes } of placements)

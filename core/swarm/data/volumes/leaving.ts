@@ -1,4 +1,4 @@
-/** Finds the volumes whose only copy would leave the swarm with its node. */
+/** Finds the volumes whose only copy would be lost when nodes are removed from the swarm. */
 import type { ServiceSpec } from '../../../docker/types';
 import { guestOf } from '../../guests';
 import type { SwarmSnapshot } from '../../snapshot';
@@ -7,7 +7,7 @@ import { nodesText, servicesWithDataOnlyOn, type StatefulService } from './locat
 
 export interface LeavingNodes {
   nodeIds: readonly string[];
-  /** Which volumes are disposable, from the new settings: the stacks are only deployed after the nodes. */
+  /** The policies in the new settings. The services' labels may be outdated, as stacks are deployed after the nodes. */
   policies?: VolumePolicies;
   /** True for a volume that is back when the machine joins again, as with a new address. Default: none is. */
   comesBack?: (volume: string) => boolean;
@@ -24,16 +24,17 @@ export function volumesLeaving(
   snapshot: SwarmSnapshot,
   { nodeIds, policies, comesBack = () => false }: LeavingNodes,
 ): LeavingVolumes {
-  // The owner may call a guest's volume disposable by its name, but not by the default for its own volumes.
+  // The policies are those of the environment that owns the swarm. Its default doesn't apply to the volumes of guests,
+  // so such a volume is only disposable if a policy names it.
   const forGuests: VolumePolicies = { ...policies, [DEFAULT_KEY]: 'pinned' };
   const dataOf = ({ service, volumes }: StatefulService): string[] =>
     volumes.filter((volume) => policyOf(volume, guestOf(service.Spec) ? forGuests : policies) !== 'disposable');
-  const affected = servicesWithDataOnlyOn(nodeIds, snapshot).filter((one) => dataOf(one).length > 0);
+  const affected = servicesWithDataOnlyOn(nodeIds, snapshot).filter((stateful) => dataOf(stateful).length > 0);
   const losing = affected
-    .map((one) => ({
-      ...one,
-      nodes: one.nodes.filter(({ ID }) => nodeIds.includes(ID)),
-      volumes: dataOf(one).filter((volume) => !comesBack(volume)),
+    .map((stateful) => ({
+      ...stateful,
+      nodes: stateful.nodes.filter(({ ID }) => nodeIds.includes(ID)),
+      volumes: dataOf(stateful).filter((volume) => !comesBack(volume)),
     }))
     .filter(({ volumes }) => volumes.length > 0);
   return { affected, losing };

@@ -1,10 +1,12 @@
 /**
- * A program sends each list of its stacks to the provider once, and its resources name the list by its id. As an input of
- * every stack, the lists would grow with the square of the stacks.
+ * The list of all declared stacks, as the program sends it to the provider. Each `Stack` resource needs the outlines of
+ * the other stacks, as a service may move between them with its volumes. The program sends each list once, by a
+ * function of the provider, and the resources name the list by its id. As an input of every stack, the lists would grow
+ * with the square of the number of stacks.
  */
 import { type StackOutlines } from './outline';
 
-/** The provider's function. Its arguments are a {@link ListedStacks} and its `id`. */
+/** The token of the provider's function that receives a list. Its arguments are a {@link ListedStacks} and its `id`. */
 export const LIST_STACKS = 'swarm:index:listStacks';
 
 export interface ListedStacks {

@@ -32,18 +32,22 @@ export function mountsIn({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): A
   return TaskTemplate.ContainerSpec?.Mounts ?? [];
 }
 
-/** Label of a service with what a deployment has found to be on its node's own disk (../data/node-storage.ts). */
+/**
+ * Label of a service that lists its "node storage": the folders and volumes that a deployment has found on the node's
+ * own disk, although the spec doesn't show that (../node-storage.ts).
+ */
 export const NODE_STORAGE_LABEL = 'pulumi-swarm.node-storage';
 
 export function nodeStorageOf({ Labels }: Pick<ServiceSpec, 'Labels'>): string[] {
   return JSON.parse(Labels?.[NODE_STORAGE_LABEL] ?? '[]') as string[];
 }
 
-/** A folder that keeps a service on its node counts as a local volume, with its path as its name. */
+/** True for the path of a folder. Lists of volumes also have the folders that keep a service on its node. */
 export function isFolder(volume: string): boolean {
   return volume.startsWith('/');
 }
 
+/** Lists the named volumes of a service, and the folders of its node storage, which count as local volumes. */
 export function volumeMounts(spec: Pick<ServiceSpec, 'TaskTemplate' | 'Labels'>): VolumeMount[] {
   const onNode = nodeStorageOf(spec);
   return [
@@ -86,15 +90,17 @@ export function volumesText(volumes: readonly string[]): string {
   return kinds.map(([kind, names]) => `${kind}${names.length === 1 ? '' : 's'} ${names.join(', ')}`).join(' and ');
 }
 
-/** Returns the items that are connected to `first` by shared volumes, directly or through others, and `first` itself. */
+/**
+ * Returns the items that are connected to `first` by shared volumes, directly or through others, and `first` itself.
+ */
 export function connected<Item extends { volumes: readonly string[] }>(
   first: readonly Item[],
   all: readonly Item[],
 ): Item[] {
-  const found = new Set(first);
+  const reached = new Set(first);
   // The loop also visits the items that it adds.
-  for (const { volumes } of found) {
-    for (const other of all) if (other.volumes.some((volume) => volumes.includes(volume))) found.add(other);
+  for (const { volumes } of reached) {
+    for (const other of all) if (other.volumes.some((volume) => volumes.includes(volume))) reached.add(other);
   }
-  return [...found];
+  return [...reached];
 }

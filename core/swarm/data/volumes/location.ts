@@ -36,10 +36,12 @@ export function dataVolumes(spec: ServiceSpec, all: readonly ServiceSpec[]): str
 export function nodesWithDataOf({ ID, Spec }: ApiService, { tasks, nodes }: SwarmSnapshot): ApiNode[] {
   const pins = pinConstraints(Spec);
   if (pins.length > 0) return nodes.filter((node) => matchesConstraints(node, pins));
-  const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
-  const replicas = Map.groupBy(own, ({ NodeID, Slot }) => String(isGlobal(Spec.Mode) ? NodeID : Slot));
-  const wanted = [...replicas.values()].filter((history) => history.some(isWanted));
-  const ids = new Set((wanted.length > 0 ? wanted : [own]).map((history) => lastStarted(history)?.NodeID));
+  const serviceTasks = tasks.filter(({ ServiceID }) => ServiceID === ID);
+  const tasksByReplica = Map.groupBy(serviceTasks, ({ NodeID, Slot }) => String(isGlobal(Spec.Mode) ? NodeID : Slot));
+  const wantedReplicas = [...tasksByReplica.values()].filter((history) => history.some(isWanted));
+  // If swarm wants no replica to run, only the service's last container counts.
+  const histories = wantedReplicas.length > 0 ? wantedReplicas : [serviceTasks];
+  const ids = new Set(histories.map((history) => lastStarted(history)?.NodeID));
   return nodes.filter((node) => ids.has(node.ID));
 }
 
@@ -48,7 +50,12 @@ function lastStarted(tasks: readonly ApiTask[]): ApiTask | undefined {
   return running ?? lastOf(tasks.filter(({ Status }) => Status.ContainerStatus?.ContainerID));
 }
 
-/** Returns the nodes with a live copy: where services write to it, else where it was pinned, else where a job wrote. */
+/**
+ * Returns the nodes with a live copy of a volume. The first of these that has any nodes counts:
+ * 1. The nodes of the services that write to it, without jobs.
+ * 2. The nodes with the label of the live copy, which a pin has left there.
+ * 3. The nodes of the jobs that write to it.
+ */
 export function liveNodes(volume: string, snapshot: SwarmSnapshot): ApiNode[] {
   const writers = snapshot.services.filter(({ Spec }) => writesTo(Spec, volume));
   const lasting = writers.filter(({ Spec }) => !isAnyJob(Spec));
@@ -66,8 +73,9 @@ export function mayBeRescheduled(spec: ServiceSpec): boolean {
 }
 
 /**
- * Returns the services that can't do without these nodes. Each copy of a pinned service counts, as its replicas may have
- * different data; a job only counts if it is pinned.
+ * Returns the services that would lose data without these nodes. For a pinned service, any one of its nodes is enough,
+ * as its replicas may have different data. A service without a pin only counts if all its nodes are among them, and a
+ * job without a pin never does.
  */
 export function servicesWithDataOnlyOn(nodeIds: readonly string[], snapshot: SwarmSnapshot): StatefulService[] {
   return statefulServices(snapshot).filter(({ service: { Spec }, nodes }) => {
@@ -93,8 +101,8 @@ export function reasonToWait(
     return undefined;
   const waits = `waits for its ${volumesText(volumes)}`;
   if (hasNodeLeft({ nodes })) return `${waits} on ${pin.hostnames.join(', ')}, which has left the swarm`;
-  const places = nodes.map((node) => `${nameOf(node)}, which ${obstacleOf(node)}`);
-  return `${waits} on ${places.join('; ')}`;
+  const obstacles = nodes.map((node) => `${nameOf(node)}, which ${obstacleOf(node)}`);
+  return `${waits} on ${obstacles.join('; ')}`;
 }
 
 function obstacleOf(node: ApiNode): string {

@@ -1,8 +1,10 @@
 /**
- * The labels and constraints that keep a service with its volumes. They are stored in the swarm, so they also work while
- * no command runs. A service has a constraint for each volume, on a label of the nodes with its data: unlike a host
- * name, a label doesn't pass to a reinstalled machine. Swarm restarts no task for a constraint that its node meets
- * (swarmkit orchestrator.IsTaskDirty).
+ * Reads and writes a service's "marks": the labels and constraints that keep it with its volumes. They are stored in
+ * the swarm, so they also work while no command runs.
+ *
+ * A pin is a constraint for each volume, such as `node.labels.pulumi-swarm.pin.shop_db.shop_data==true`, and the nodes
+ * with the data have that label. Unlike a host name, a label doesn't pass to a reinstalled machine. Swarm restarts no
+ * task for a new constraint that its node meets (swarmkit orchestrator.IsTaskDirty).
  */
 import type { ServiceSpec } from '../../../docker/types';
 import { isMissingImageConstraint, withoutMissingImageConstraint } from '../../missing-images';
@@ -26,7 +28,7 @@ export function liveLabel(volume: string): string {
   return `${LIVE_PREFIX}${volume}`;
 }
 
-/** True for both kinds of node labels. */
+/** True for a node label of a pin or of a live copy. */
 export function isVolumeLabel(key: string): boolean {
   return key.startsWith(PIN_PREFIX) || key.startsWith(LIVE_PREFIX);
 }
@@ -37,7 +39,7 @@ export function isLabelOfVolume(key: string, volume: string): boolean {
   return key === liveLabel(volume) || key === pinLabel(service, volume);
 }
 
-/** True for both kinds of node labels, if their service or volume is named after the stack. */
+/** True for a node label of a pin or of a live copy, if the name of its service or volume starts with the stack's. */
 export function isLabelOfStack(key: string, stack: string): boolean {
   return [PIN_PREFIX, LIVE_PREFIX].some((prefix) => key.startsWith(`${prefix}${stack}_`));
 }
@@ -96,6 +98,7 @@ export function ownConstraints(spec: ServiceSpec): string[] {
   );
 }
 
+/** Returns all constraints except those of the pin. */
 function otherConstraints({ TaskTemplate }: ServiceSpec): string[] {
   return (TaskTemplate.Placement?.Constraints ?? []).filter((constraint) => !isPinConstraint(constraint));
 }
@@ -117,7 +120,10 @@ export function withNodeStorage(spec: ServiceSpec, names: readonly string[]): Se
   return withLabel(spec, LABELS.storage, names.length > 0 ? JSON.stringify([...new Set(names)].sort()) : undefined);
 }
 
-/** Limits the replicas on a node, so that a drained one waits for its own node rather than start on another one's copy. */
+/**
+ * Limits the replicas per node, so that a drained replica waits for its node instead of starting on the copy of another
+ * replica. A label keeps the declared limit.
+ */
 export function withReplicaLimit(spec: ServiceSpec, limit: number): ServiceSpec {
   if (hasReplicaLimit(spec)) return spec;
   const declared = String(spec.TaskTemplate.Placement?.MaxReplicas ?? 0);
@@ -150,7 +156,10 @@ export function withoutMarks(spec: ServiceSpec): ServiceSpec {
   return withReplicasBeforeStop(withDisposable(withNodeStorage(unplaced, []), []), undefined);
 }
 
-/** Returns a spec that keeps the service where it runs now: with the marks and constraints of `running`. */
+/**
+ * Returns `spec` with the marks, constraints and replica limit of `running`, so that the service stays on its nodes.
+ * Only the constraints for the runs of a scheduled job are taken from `spec`.
+ */
 export function placedLike(running: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const marked = Object.values(LABELS).reduce((next, label) => withLabel(next, label, running.Labels?.[label]), spec);
   const forRuns = otherConstraints(spec).filter(isRunConstraint);

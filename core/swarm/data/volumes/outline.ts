@@ -1,5 +1,7 @@
 /**
- * Reduces each service to its image and volumes. switches.ts compares these outlines to recognise a renamed service.
+ * Reduces each service to its image and volumes. switches.ts compares these outlines to recognise a renamed service. An
+ * outline is also made in a preview and from the state, where any value of the compose file may be unknown or
+ * encrypted. Whatever can't be read is left out.
  */
 import { normalImage } from '../../../compose/image';
 import type { MountModel, VolumeModel } from '../../../compose/model';
@@ -47,7 +49,10 @@ export interface ServiceOutline {
   image?: string;
   /** For finding renames. Absent if the mounts are unknown. */
   mounts?: MountOutline[];
-  /** For judging whether a renamed service finds its data. Absent for a running service, and without known volumes or folders. */
+  /**
+   * For judging whether a renamed service finds its data. Absent for a running service, and without known volumes or
+   * folders.
+   */
   data?: DataOutline;
 }
 
@@ -59,22 +64,22 @@ export type StackOutlines = Readonly<Record<string, StackOutline | null>>;
 
 /**
  * Returns the outline of a declared stack, or null if its services are unknown.
- * @param model the stack's model, in which any part may be unknown or encrypted
- * @param unknownPlaces paths in the model that hold only a placeholder for an unknown value, such as `['services',
- * 'db', 'image']`
+ * @param model the stack's compose file as a model, in which any value may be unknown or encrypted
+ * @param unknownPaths paths in the model that have only a placeholder for an unknown value, such as `['services', 'db',
+ * 'image']`
  */
 export function outlineOf(
   stack: string,
   model: unknown,
-  unknownPlaces: readonly (readonly string[])[] = [],
+  unknownPaths: readonly (readonly string[])[] = [],
 ): StackOutline | null {
   if (!isRecord(model) || !isRecord(model.services)) return null;
-  const areServicesUnknown = unknownPlaces.some((place) => place.length <= 1 && overlap(place, ['services']));
+  const areServicesUnknown = unknownPaths.some((path) => path.length <= 1 && overlap(path, ['services']));
   if (areServicesUnknown) return null;
   const declared: DeclaredStack = {
     stack,
     volumes: isRecord(model.volumes) ? model.volumes : {},
-    isUnknownAt: (...place) => unknownPlaces.some((one) => overlap(one, place)),
+    isUnknownAt: (...path) => unknownPaths.some((unknownPath) => overlap(unknownPath, path)),
   };
   return mapValues(model.services, (service, name) => serviceOutline(name, isRecord(service) ? service : {}, declared));
 }
@@ -83,7 +88,7 @@ export function outlineOf(
 interface DeclaredStack {
   stack: string;
   volumes: Record<string, unknown>;
-  isUnknownAt: (...place: string[]) => boolean;
+  isUnknownAt: (...path: string[]) => boolean;
 }
 
 function serviceOutline(name: string, service: Record<string, unknown>, declared: DeclaredStack): ServiceOutline {
@@ -98,9 +103,10 @@ function serviceOutline(name: string, service: Record<string, unknown>, declared
     mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> });
   const postgresFolder = isRecord(environment) ? environment.PGDATA : undefined;
   const replicas = isRecord(deploy) ? deploy.replicas : undefined;
+  // With an unknown PGDATA the image is left out too, as the image's own value would point to the wrong folder.
+  const isDataFolderKnown = !isUnknownAt('services', name, 'environment', 'PGDATA');
   const data: DataOutline = {
-    // With an unknown PGDATA, the image's own value would point to the wrong folder.
-    ...(hasImage && !isUnknownAt('services', name, 'environment', 'PGDATA') && { image }),
+    ...(hasImage && isDataFolderKnown && { image }),
     mounts: mounts.flatMap(onSwarm).flatMap(dataMount),
     ...(typeof postgresFolder === 'string' && { postgresFolder }),
     ...(typeof replicas === 'number' && { replicas }),
@@ -134,15 +140,19 @@ function dataMount({ Type, Source, Target, ReadOnly, VolumeOptions: { Subpath } 
 /** Returns the stacks that run in a swarm. */
 export function runningOutlines(specs: readonly ServiceSpec[]): Record<string, StackOutline> {
   const inStacks = specs.filter((spec) => stackOf(spec) !== undefined && spec.Name.startsWith(`${stackOf(spec)}_`));
-  const stacks = [...grouped(inStacks, (spec) => stackOf(spec) ?? '')].map(([stack, own]): [string, StackOutline] => {
-    const short = (name: string): string => (name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name);
-    const services = own.map(({ Name, TaskTemplate: { ContainerSpec } }): [string, ServiceOutline] => {
-      const mounts = (ContainerSpec?.Mounts ?? []).flatMap((mount) => mountOutline(mount, short(mount.Source ?? '')));
-      return [short(Name), { ...imageOutline(stack, ContainerSpec?.Image ?? ''), mounts }];
-    });
-    return [stack, Object.fromEntries(services)];
+  const byStack = [...grouped(inStacks, (spec) => stackOf(spec) ?? '')];
+  return Object.fromEntries(byStack.map(([stack, stackSpecs]) => [stack, runningOutline(stack, stackSpecs)]));
+}
+
+function runningOutline(stack: string, specs: readonly ServiceSpec[]): StackOutline {
+  const withoutPrefix = (name: string): string => (name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name);
+  const services = specs.map(({ Name, TaskTemplate: { ContainerSpec } }): [string, ServiceOutline] => {
+    const mounts = (ContainerSpec?.Mounts ?? []).flatMap((mount) =>
+      mountOutline(mount, withoutPrefix(mount.Source ?? '')),
+    );
+    return [withoutPrefix(Name), { ...imageOutline(stack, ContainerSpec?.Image ?? ''), mounts }];
   });
-  return Object.fromEntries(stacks);
+  return Object.fromEntries(services);
 }
 
 /** Lists the volumes that the services of a stack mount. */

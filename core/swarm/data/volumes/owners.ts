@@ -1,6 +1,8 @@
 /**
- * The volumes that stand for mounted folders. Under docker compose, such a folder is the user's own, whom `user` usually
- * names. A new volume belongs to root, or to the owner of the image's folder.
+ * Decides which user owns a volume that stands for a folder of the project. A mount such as `./uploads:/uploads`
+ * becomes the volume `shop_folder-uploads` on the swarm. Under docker compose, the folder belongs to the developer,
+ * whose id the service's `user` usually names. A new volume belongs to root, or to the owner of the image's folder, so
+ * the service might be unable to write to it. operations/data/owners.ts therefore changes the owner.
  */
 import { dataVolumeKey } from '../../../compose/mounted';
 import { STACK_LABEL } from '../../../compose/objects';
@@ -8,6 +10,9 @@ import type { ApiMount, ServiceSpec } from '../../../docker/types';
 import type { Workload } from '../image-volumes';
 import { mountsIn } from './local';
 
+/**
+ * Lists a service's mounts of the volumes that stand for folders: those named `<stack>_folder` or `<stack>_folder-…`.
+ */
 export function folderMounts(spec: ServiceSpec): ApiMount[] {
   const prefix = `${spec.Labels?.[STACK_LABEL] ?? ''}_${dataVolumeKey('.')}-`;
   return mountsIn(spec).filter(({ Type, Source }) => Type === 'volume' && `${Source ?? ''}-`.startsWith(prefix));
@@ -25,8 +30,8 @@ export function ownerOf(volume: string, workloads: readonly Workload[]): string 
   const declared = writers
     .map(({ spec }) => spec.TaskTemplate.ContainerSpec?.User ?? '')
     .filter((user) => !isRoot(user));
-  const [user = '', ...others] = new Set(declared.length > 0 ? declared : writers.map(userOf));
-  return isRoot(user) || others.length > 0 ? undefined : user;
+  const [user = '', ...otherUsers] = new Set(declared.length > 0 ? declared : writers.map(userOf));
+  return isRoot(user) || otherUsers.length > 0 ? undefined : user;
 }
 
 export function userOf({ spec, image }: Workload): string {
@@ -34,8 +39,9 @@ export function userOf({ spec, image }: Workload): string {
 }
 
 /**
- * Protects the owner of these volumes, and of no others. While a volume is empty, each new container would give it the
- * owner of the image's folder again (moby, container_unix.go, CopyImagePathContent). Fingerprints leave this out.
+ * Sets `NoCopy` on the folder mounts of these volumes, so that they keep their owner, and clears it on all other folder
+ * mounts. Without it, each new container would give an empty volume the owner of the image's folder again (moby,
+ * container_unix.go, CopyImagePathContent). Fingerprints leave this setting out.
  */
 export function withKeptOwners(spec: ServiceSpec, volumes: readonly string[]): ServiceSpec {
   const { ContainerSpec } = spec.TaskTemplate;
@@ -48,6 +54,7 @@ export function withKeptOwners(spec: ServiceSpec, volumes: readonly string[]): S
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Mounts } } };
 }
 
+/** Names the volumes whose owner {@link withKeptOwners} protects in this spec. */
 export function keptOwners(spec: ServiceSpec): string[] {
   return folderMounts(spec).flatMap(({ Source = '', VolumeOptions }) => (VolumeOptions?.NoCopy ? Source : []));
 }

@@ -26,8 +26,8 @@ export function describePinRefusal({ reason, service, volume, nodes }: PinRefusa
 }
 
 /**
- * Describes each volume or folder that a new pin would tie a running service to, although the record of data has its files
- * on another node. For example, node2 has lost power, and swarm has started an unpinned database empty on node1.
+ * Describes each volume or folder that a new pin would tie a running service to, although the record of data has its
+ * files on another node. For example, node2 has lost power, and swarm has started an unpinned database empty on node1.
  */
 export function describeContradictions(
   { spec, volumes, nodes, running }: Placement,
@@ -36,8 +36,8 @@ export function describeContradictions(
 ): Cause[] {
   const { environment } = agreements;
   const isPinnedTo = ({ ID }: ApiNode): boolean => nodes.some((node) => node.ID === ID);
-  const [used] = running ? homesOf(running, inventory).filter(isPinnedTo) : [];
-  if (!used) return [];
+  const [currentNode] = running ? homesOf(running, inventory).filter(isPinnedTo) : [];
+  if (!currentNode) return [];
   const causes = new Map<string, Cause>();
   for (const entry of recordedFor(spec.Name, inventory)) {
     const { source } = entry;
@@ -46,8 +46,8 @@ export function describeContradictions(
     if (recorded.length === 0 || recorded.some(isPinnedTo)) continue;
     const [home] = nodesThatMayHave(entry, inventory);
     if (!home) continue;
-    const [old, next] = [nameOf(home), nameOf(used)];
-    const [back, stay] = isFolder(source)
+    const [old, next] = [nameOf(home), nameOf(currentNode)];
+    const [howToReturn, howToStay] = isFolder(source)
       ? [
           `give it the constraint node.hostname == ${old}`,
           agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', agreements.upCommand, [source]),
@@ -55,7 +55,7 @@ export function describeContradictions(
       : [moveCommand(environment, source, old, old), moveCommand(environment, source, next, next)];
     causes.set(source, {
       cause: `${spec.Name} has its data in the ${volumesText([source])} on ${old}, but swarm has moved it to another copy on ${next}`,
-      fix: `to return to the copy on ${old}: ${back}; to go on with the copy on ${next}: ${stay}`,
+      fix: `to return to the copy on ${old}: ${howToReturn}; to go on with the copy on ${next}: ${howToStay}`,
     });
   }
   return [...causes.values()];

@@ -1,4 +1,8 @@
-/** Decides to which nodes the services of a stack are pinned. */
+/**
+ * Decides to which nodes a deployment pins the services of a stack. Each service with data in local volumes or folders
+ * is a `Demand`. The `Planner` takes them one by one, finds the nodes with their data, and makes each a `Placement` or
+ * a `PinRefusal`. A "copy" is one node's volume of a name, as several nodes may each have a volume `shop_data`.
+ */
 import type { ApiNode, ApiService, ApiVolume, ServiceSpec } from '../../../docker/types';
 import { isStaleJoin, nameOf } from '../../nodes';
 import { matchesConstraints } from '../../services/constraints';
@@ -39,16 +43,23 @@ interface Demand {
 interface Location {
   /** None for a new volume. */
   nodes: ApiNode[];
-  /** `nobody`: no service will write to these copies but the one that asks, and it hasn't so far. */
+  /**
+   * Who uses the copies on these nodes: the service `itself`, or `others`. `nobody`: the service hasn't used them so
+   * far, and no other service will write to them.
+   */
   usedBy: 'itself' | 'others' | 'nobody';
 }
 
+/** A service with the nodes that it is pinned to. */
 export interface Placement extends Demand {
   /** Empty if the nodes with its data have left the swarm. */
   nodes: ApiNode[];
 }
 
-/** Why a service can't be pinned. `elsewhere`: it can't run where the data is. `ambiguous`: any copy may be the live one. */
+/**
+ * Why a service can't be pinned. `elsewhere`: it can't run where the data is. `ambiguous`: any copy may be the live
+ * one.
+ */
 export interface PinRefusal {
   reason: 'elsewhere' | 'ambiguous';
   service: string;
@@ -92,7 +103,8 @@ export function demandedPins(stack: StackToPin): { service: string; volumes: str
 }
 
 /**
- * Pins each service to the nodes where it runs; a new one to those with its volumes; else to the best ones.
+ * Pins a running service to the nodes where it runs. A new service gets the nodes that have its volumes; if no node has
+ * them, the best nodes by {@link rankNodes}.
  * @param snapshot the whole swarm, as stacks can share volumes
  */
 export function planPins(stack: StackToPin, snapshot: SwarmSnapshot, copies: Copies): PinPlan {
@@ -133,31 +145,31 @@ class Planner {
     for (const demand of [...this.demands.filter((one) => !follows(one)), ...this.demands.filter(follows)]) {
       const lost = this.lostPin(demand);
       if (lost) {
-        this.place(demand, [], lost.hostnames);
+        this.pinTo(demand, [], lost.hostnames);
         continue;
       }
       const nodes = this.nodesFor(demand);
       if ('reason' in nodes) refusals.push(nodes);
-      else if (nodes.length > 0) this.place(demand, nodes, nodes.map(nameOf));
+      else if (nodes.length > 0) this.pinTo(demand, nodes, nodes.map(nameOf));
     }
     const pinned = new Map(this.placements.map(({ spec }) => [spec.Name, spec]));
     return { specs: this.specs.map((spec) => pinned.get(spec.Name) ?? spec), placements: this.placements, refusals };
   }
 
-  private place(demand: Demand, nodes: ApiNode[], hostnames: Pin['hostnames']): void {
+  private pinTo(demand: Demand, nodes: ApiNode[], hostnames: Pin['hostnames']): void {
     const spec = withPin(demand.spec, { kind: 'pinned', hostnames }, demand.volumes);
     this.placements.push({ ...demand, nodes, spec });
   }
 
   /**
-   * Returns the pin of a service whose nodes have left the swarm with one of these volumes. It is kept, so that the service
-   * waits instead of starting on an old copy.
+   * Returns the pin of a service whose nodes have left the swarm with one of these volumes. It is kept, so that the
+   * service waits instead of starting on an old copy.
    */
   private lostPin({ volumes, running }: Demand): Pin | undefined {
     const isLost = (volume: string, service: ApiService): boolean => {
       if (!mounts(service.Spec, volume) || pinOf(service.Spec) === undefined) return false;
       if (nodesWithDataOf(service, this.snapshot).length > 0) return false;
-      // A folder that the user has copied to another node.
+      // A folder isn't lost if a remaining node has files in it: the user has copied it there.
       if (this.snapshot.nodes.some((node) => this.hasFilesIn(volume, node))) return false;
       // The pin of another service only counts while the volume has no live copy.
       return service === running || liveNodes(volume, this.snapshot).length === 0;
@@ -167,13 +179,14 @@ class Planner {
   }
 
   /**
-   * Narrows the nodes that fit a service down to those with all its volumes, then to those with its folders. If that leaves
-   * too few, as for a new volume, the best other nodes are added. For example, a service with `uploads` on node1 and a new
-   * volume `cache` gets node1. With `cache` on node2, it is refused.
+   * Narrows the nodes that fit a service down to those with all its volumes, then to those with its folders. If that
+   * leaves too few, as for a new volume, the best other nodes are added. For example, a service with `uploads` on node1
+   * and a new volume `cache` gets node1. With `cache` on node2, it is refused.
    */
   private nodesFor(demand: Demand): ApiNode[] | PinRefusal {
     const { spec, volumes } = demand;
     const fitting = this.snapshot.nodes.filter((node) => fits(node, spec));
+    // The nodes with all data that was looked at so far. Undefined until a volume or folder is found on any node.
     let withData: ApiNode[] | undefined;
     for (const volume of volumes.filter((name) => !isFolder(name))) {
       const { nodes, usedBy } = this.locate(volume, demand);
@@ -185,7 +198,8 @@ class Planner {
         withData = usable;
         continue;
       }
-      // Services whose constraints keep them apart have a copy each.
+      // The service can't run where the volume is. That is refused if the volume may have data there, with one
+      // exception: if its constraints keep it apart from the volume's other services, it gets a copy of its own.
       const hasOwnCopy = usedBy === 'others' && !nodes.some((node) => fitting.includes(node));
       const mayHaveData = nodes.some((node) => !this.copies.has(node.ID) || this.hasCopy(node, volume));
       if (mayHaveData && !hasOwnCopy) return { ...refusal, reason: 'elsewhere', nodes };
@@ -195,16 +209,17 @@ class Planner {
       if ('reason' in nodes) return nodes;
       if (nodes.length > 0) withData = nodes;
     }
-    const kept = withData ?? [];
-    const missing = nodesNeeded(spec) - kept.length;
-    if (missing <= 0) return kept;
-    const others = fitting.filter((node) => !kept.includes(node));
-    return [...kept, ...rankNodes(others, spec, this.load(), this.preferencesOf(demand)).slice(0, missing)];
+    const chosen = withData ?? [];
+    const missingCount = nodesNeeded(spec) - chosen.length;
+    if (missingCount <= 0) return chosen;
+    const candidates = fitting.filter((node) => !chosen.includes(node));
+    return [...chosen, ...rankNodes(candidates, spec, this.load(), this.preferencesOf(demand)).slice(0, missingCount)];
   }
 
   /**
-   * A service stays where the folder is in use. Users copy folders themselves, so it may also follow its constraints to
-   * another node, but not from files to an empty folder.
+   * Chooses among the `allowed` nodes for a service that mounts a folder. The service stays where the folder is in use.
+   * If its constraints exclude those nodes, it gets the best nodes that have the folder, as users copy folders
+   * themselves. That is refused if the service would leave its files for an empty folder.
    */
   private nodesForFolder(folder: string, demand: Demand, allowed: readonly ApiNode[]): ApiNode[] | PinRefusal {
     const { spec, running, volumes } = demand;
@@ -237,13 +252,16 @@ class Planner {
   }
 
   /**
-   * Takes the first of these that has nodes: where the service has used the volume, where this plan has placed other
-   * services with it, its live copies, and any copies.
+   * Finds the nodes with a volume's data. The first of these that has any nodes counts:
+   * 1. The nodes on which the service itself has used the volume.
+   * 2. The nodes to which this plan has pinned other services with the volume, preferably those that write to it.
+   * 3. The nodes with a live copy.
+   * 4. The nodes with any copy.
    */
   private locate(volume: string, { spec, running }: Demand): Location {
     const hasUsedIt = running && mounts(running.Spec, volume) && !isAnyJob(spec);
-    const own = hasUsedIt ? nodesWithDataOf(running, this.snapshot) : [];
-    if (own.length > 0) return { nodes: own, usedBy: 'itself' };
+    const homes = hasUsedIt ? nodesWithDataOf(running, this.snapshot) : [];
+    if (homes.length > 0) return { nodes: homes, usedBy: 'itself' };
 
     const placed = this.placements.filter(({ volumes }) => volumes.includes(volume));
     const writers = placed.filter((other) => writesTo(other.spec, volume));
@@ -262,18 +280,24 @@ class Planner {
     return writers.some(({ Name }) => serviceNamed(Name, this.snapshot) !== undefined);
   }
 
-  /** Prefers nodes that have a copy already, then those that also suit the services it shares volumes with. */
+  /**
+   * Returns the preferences among nodes, the most important first: the node has a copy of one of the service's volumes;
+   * it has the existing volumes of all its partners; it meets the constraints of all its partners. The partners are the
+   * service itself, and the services that share volumes with it, also through others.
+   */
   private preferencesOf(demand: Demand): ((node: ApiNode) => boolean)[] {
     const partners = connected([demand], this.demands);
-    const places = partners.flatMap((partner) => partner.volumes.map((volume) => this.locate(volume, partner).nodes));
+    const locations = partners.flatMap((partner) =>
+      partner.volumes.map((volume) => this.locate(volume, partner).nodes),
+    );
     return [
       (node) => demand.volumes.some((volume) => this.hasCopy(node, volume)),
-      (node) => places.every((nodes) => nodes.length === 0 || nodes.includes(node)),
+      (node) => locations.every((nodes) => nodes.length === 0 || nodes.includes(node)),
       (node) => partners.every(({ spec }) => fits(node, spec)),
     ];
   }
 
-  /** Counts the new services of this plan too, so that they spread over the nodes. */
+  /** Returns what runs on each node. The new services of this plan count too, so that they spread over the nodes. */
   private load(): Load {
     const load = loadIn(this.snapshot);
     return (node) => [

@@ -1,4 +1,4 @@
-/** Decides which copies of a volume may be removed. */
+/** Decides which copies of a volume the command `volumes remove` may delete. */
 import type { ApiListedContainer, ApiNode } from '../../../docker/types';
 import { compareNames, nameOf } from '../../nodes';
 import type { SwarmSnapshot } from '../../snapshot';
@@ -11,7 +11,7 @@ export interface RemovalChoice {
   volume: string;
   /** The nodes that were seen to have it. */
   copies: readonly ApiNode[];
-  /** The only node to remove it from. */
+  /** The node that the user has named with `--node`, to remove only its copy. */
   named?: ApiNode;
   /** The services that mount it according to the state. */
   declared: readonly string[];
@@ -36,11 +36,15 @@ export function assertUnused({ volume, copies, named, declared }: RemovalChoice,
   const homes = users.map((service) => nodesWithDataOf(service, snapshot));
   const inUse = [...new Set([...homes.flat(), ...liveNodes(volume, snapshot)])];
   const isLocated = homes.every(({ length }) => length > 0);
-  const old = isLocated ? copies.filter((node) => !inUse.includes(node)) : [];
-  if (!named || !old.includes(named)) {
+  const oldCopies = isLocated ? copies.filter((node) => !inUse.includes(node)) : [];
+  if (!named || !oldCopies.includes(named)) {
     const afresh = 'to start its services afresh, use `volumes empty` instead';
-    const other = `to remove the old copy on ${nodesText(old)}, name its node (--node)`;
-    throw refusal(volume, `it is used by ${names.join(', ')}`, old.length > 0 ? other : `${fix}; ${afresh}`);
+    const nameTheNode = `to remove the old copy on ${nodesText(oldCopies)}, name its node (--node)`;
+    throw refusal(
+      volume,
+      `it is used by ${names.join(', ')}`,
+      oldCopies.length > 0 ? nameTheNode : `${fix}; ${afresh}`,
+    );
   }
   if (!inUse.some((node) => copies.includes(node))) {
     const cause = `the copy on ${nameOf(named)} may be the last one, as the copy on ${nodesText(inUse)} wasn't found`;
@@ -48,7 +52,10 @@ export function assertUnused({ volume, copies, named, declared }: RemovalChoice,
   }
 }
 
-/** Throws during a move or restore that was interrupted: the kept files may be the only complete ones. */
+/**
+ * Throws while a service of the volume is stopped for a move or restore. If that was interrupted, the earlier files
+ * that it has set aside may be the only complete ones.
+ */
 export function assertSettled(volume: string, { services }: SwarmSnapshot): void {
   const stopped = services.find(({ Spec }) => mounts(Spec, volume) && replicasBeforeStop(Spec) !== undefined);
   if (stopped) throw refusal(volume, `${stopped.Spec.Name} is stopped for a move or restore`, 'finish that first');

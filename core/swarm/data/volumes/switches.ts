@@ -55,8 +55,10 @@ export function findSwitches(before: StackOutlines, after: StackOutlines, polici
     if (isSameService(from, to) && from.target === to.target) return true;
     // If a service has a mount at the same target before and after, those two mounts are the pair.
     if (hasMountAtTarget(next, from) || hasMountAtTarget(old, to)) return false;
-    if (isSameService(from, to))
-      return isMovedMount(from, to) && !next.some((use) => isSameService(use, from) && use.volume === from.volume);
+    if (isSameService(from, to)) {
+      const keepsOldVolume = next.some((use) => isSameService(use, from) && use.volume === from.volume);
+      return isMovedMount(from, to) && !keepsOldVolume;
+    }
     return !isStillMounted(from) && isRenamedService(from, to) && !areDifferentApplications(from, to, before, after);
   };
   const candidates = removed
@@ -71,7 +73,7 @@ export function findSwitches(before: StackOutlines, after: StackOutlines, polici
     );
     if (!isTaken) switches.push({ from, to });
   }
-  // A volume with a device, as for NFS, finds its data by its options, whatever its name is.
+  // A new volume with a device, as for NFS, is no switch: it finds its data by its options, whatever its name is.
   return switches.filter(({ to }) => !to.hasDevice);
 }
 
@@ -94,8 +96,10 @@ export function serviceNameOf({ stack, service }: ServiceMount): string {
 
 export function describeSwitch({ from, to }: VolumeSwitch): string {
   const whose = isSameService(from, to) ? 'its data' : `the data of ${serviceNameOf(from)}`;
-  const place = `on an empty ${isFolder(to.volume) ? 'folder' : 'volume'}, ${to.volume}`;
-  const start = to.key === '' && !isFolder(to.volume) ? `empty at ${to.target}` : place;
+  const onEmptyMount = `on an empty ${isFolder(to.volume) ? 'folder' : 'volume'}, ${to.volume}`;
+  // A volume that the compose file doesn't declare has an empty key. The message names its path instead.
+  const isUndeclaredVolume = to.key === '' && !isFolder(to.volume);
+  const start = isUndeclaredVolume ? `empty at ${to.target}` : onEmptyMount;
   return `${serviceNameOf(to)} would start ${start}, while ${whose} is in ${from.volume}`;
 }
 
@@ -110,7 +114,8 @@ export function keepingLine({ from, to }: VolumeSwitch): string {
 /** Returns a further fix if the new volume is one that no compose file names; else an empty text. */
 export function switchOptOut({ from, to }: VolumeSwitch): string {
   if (to.key !== '' || isFolder(to.volume)) return '';
-  // The old stack is judged too, and doesn't know the `mounts` of another.
+  // Within one stack, its setting `mounts` gives the data up. Between two stacks that takes a policy, as the old stack
+  // is checked for the switch too, and doesn't know the `mounts` of the new one.
   const line =
     from.stack === to.stack ? sourceLine(to.stack, `${to.service}:${to.target}`) : policyLine(to.volume, 'disposable');
   return `; if it needs no volume, set ${line}`;
@@ -124,11 +129,12 @@ function usesIn(stacks: StackOutlines): ServiceMount[] {
   );
 }
 
+/** True if these outlines don't tell what the service mounts, as its stack's services or its own mounts are unknown. */
 function isUnknownIn(stacks: StackOutlines, { stack, service }: ServiceMount): boolean {
   const outline = ownValue(stacks, stack);
   if (outline === null) return true;
-  const found = outline && ownValue(outline, service);
-  return found !== undefined && found.mounts === undefined;
+  const serviceOutline = outline && ownValue(outline, service);
+  return serviceOutline !== undefined && serviceOutline.mounts === undefined;
 }
 
 export function isSameService(one: ServiceMount, other: ServiceMount): boolean {
