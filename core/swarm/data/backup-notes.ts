@@ -1,6 +1,7 @@
 /**
- * Says which volumes of a stack a node backs up. A worker can't ask the swarm at night, so each node has a note for each
- * stack, which operations/backup/program/selection.sh reads. A line of it has a word and the name of a volume:
+ * Says which volumes of a stack a node backs up. A worker can't ask the swarm at night, so each node has a text file
+ * for each stack, the "note", which operations/backup/program/selection.sh reads. Each line of a note has a keyword and
+ * the name of a volume, such as `save shop_data`:
  * - `save`: the node saves the volume if it has it. `*` stands for a template.
  * - `old`: the volume's services are pinned to other nodes, so a copy on this node is an old one.
  * - `skip`: the volume has no data of the stack, or its application leaves it out.
@@ -28,7 +29,7 @@ interface Use {
   place: Place;
 }
 
-/** Returns an empty text for a stack without named volumes. */
+/** Returns the text of a node's note for the record's stack. It is empty for a stack without named volumes. */
 export function backupNote(record: DataRecord, node: ApiNode, snapshot: SwarmSnapshot): string {
   const services = snapshot.services.filter(({ Spec }) => stackOf(Spec) === record.stack);
   const required = requiredVolumes(record, snapshot);
@@ -60,7 +61,10 @@ export function digestOfNote(note: string): string | undefined {
   return note === '' ? undefined : createHash('sha256').update(note).digest('hex').slice(0, 12);
 }
 
-/** Lists the volumes with data that a stack is known to have. Others may not exist, as that of a job that has never run. */
+/**
+ * Lists the volumes that a backup has to include: those that are in the record of data, still mounted, and not left out
+ * of backups. Other volumes may not exist, such as the volume of a job that has never run.
+ */
 export function requiredVolumes(record: DataRecord, snapshot: SwarmSnapshot): string[] {
   const uses = snapshot.services.flatMap(usesOf).filter((use) => isSaved(use, record));
   const isInUse = (entry: DataEntry): boolean =>
@@ -78,6 +82,7 @@ function usesOf(service: ApiService): Use[] {
   return uses;
 }
 
+/** Fills in the service's name in a template. Any other placeholder becomes `*`, as in `data-*`. */
 function nameOnNodes({ service, place }: Use): string {
   return place.source.replaceAll(/\{\{\s*\.Service\.Name\s*\}\}/g, service.Spec.Name).replaceAll(/\{\{.*?\}\}/g, '*');
 }

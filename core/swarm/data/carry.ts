@@ -1,4 +1,7 @@
-/** Plans how a service that has files in unnamed volumes gets mounts for them, before its tasks are replaced. */
+/**
+ * Plans the carries of a service: the moves of files from its unnamed volumes to mounts. They are made before its tasks
+ * are replaced, as swarm deletes an unnamed volume with its task.
+ */
 import type { ApiMount, ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { isStoppedForUpdate } from '../services/stop-for-update';
 import { ownVolume, placeOfMount, unnamedPaths } from './image-volumes';
@@ -32,7 +35,7 @@ type Destination = Pick<Carry, 'mount' | 'place'>;
  * Lists the moves that save the files in a service's unnamed volumes. For example, `shop_cache` runs Redis without a
  * mount for /data. If its next version mounts an empty volume there, the files move to that volume. If it mounts none,
  * they move to the kept mount for /data.
- * @param kept the running service with the mounts that would keep its data
+ * @param kept the spec of the running service, with the kept mounts that it needs for its unnamed volumes
  * @param next the service after the change; undefined if it is removed
  */
 export function planCarries(
@@ -44,7 +47,7 @@ export function planCarries(
   const carries: Carry[] = [];
   for (const path of unnamedPaths(workloadOf(service.Spec, inventory))) {
     const origins = originsAt(path, service, inventory);
-    // Files can't be moved on an unreachable node. judge.ts reports them as a loss.
+    // Skips the path if a node with its files is unreachable. judge.ts reports those files as a loss.
     if (origins.some(({ node }) => !inventory.disks.has(node.ID))) continue;
 
     const declared = next && destinationIn(next, mountsIn(next), path);
@@ -56,14 +59,20 @@ export function planCarries(
   return carries;
 }
 
-/** Lists the unnamed volumes at a path that count as data; without any, those that have files. */
+/**
+ * Lists the unnamed volumes to move files from: the volumes at the path that count as data. If there are none, lists
+ * the volumes at the path to which the service has written files.
+ */
 function originsAt(path: string, service: ApiService, inventory: Inventory): Origin[] {
   const entries = unnamedData(service, inventory).filter((entry) => entry.path === path);
   if (entries.length === 0) return writtenAt(path, service, inventory);
   return entries.flatMap((entry) => nodesOf(entry, inventory).map((node) => ({ node, source: entry.source })));
 }
 
-/** True if the files may move to a place that the compose file mounts at their path. */
+/**
+ * True if the files may move to a place that the compose file mounts at their path. The place has to be a lasting one
+ * that a script can write to, and must have no files of its own.
+ */
 function mayReceiveFiles(
   place: Place,
   { service, path, origins }: { service: ApiService; path: string; origins: readonly Origin[] },
@@ -71,12 +80,14 @@ function mayReceiveFiles(
 ): boolean {
   if (isTemplate(place) || isDisposable(place, record.policies)) return false;
   if (!origins.every(({ node }) => canTakeFiles(place, disks.get(node.ID)))) return false;
-  // Any files in there come from an interrupted run.
-  if (place.source === ownVolume(service.Spec, path) || isStoppedForUpdate(service.Spec)) return true;
-  // A place with files of its own was chosen for those files.
+  // Files that are already there don't count in these two cases, as they can only come from an interrupted carry.
+  const isMadeForThisPath = place.source === ownVolume(service.Spec, path);
+  if (isMadeForThisPath || isStoppedForUpdate(service.Spec)) return true;
+  // If the place has files on any node, the user has mounted it to get those files, so they must not be replaced.
   return ![...disks.values()].some((disk) => mayHaveFiles(place, disk));
 }
 
+/** Finds the writable mount at exactly this path among `mounts`, with its place. */
 function destinationIn(spec: ServiceSpec, mounts: readonly ApiMount[], path: string): Destination | undefined {
   const mount = mounts.find(({ Target, ReadOnly }) => Target === path && !ReadOnly);
   const place = mount && placeOfMount(spec, mount);
@@ -84,8 +95,8 @@ function destinationIn(spec: ServiceSpec, mounts: readonly ApiMount[], path: str
 }
 
 /**
- * Lists the unnamed volumes at a path to which a service has written files. If an earlier run has already moved the files
- * to a named volume, `source` is empty.
+ * Lists the unnamed volumes at a path to which a service has written files. If an earlier run has already moved the
+ * files to a named volume, `source` is empty.
  */
 export function writtenAt(path: string, service: ApiService, inventory: Inventory): Origin[] {
   const origins: Origin[] = [];

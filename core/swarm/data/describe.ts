@@ -20,7 +20,10 @@ export function placeText(place: Place): string {
   return `${subpath === undefined ? '' : `the folder ${subpath} of `}the volume ${source}`;
 }
 
-/** Returns the end of a message about a volume that no compose file names; else an empty text. */
+/**
+ * Returns a hint for the end of a message: how to do without a volume that a release has added for an image's `VOLUME`.
+ * Returns an empty text for any other volume.
+ */
 export function optOutHint(
   { service, path, source }: Pick<DataEntry, 'service' | 'path' | 'source'>,
   stack: string,
@@ -31,7 +34,10 @@ export function optOutHint(
     : '';
 }
 
-/** @param keys the key of each volume in the compose file, by its name on the swarm */
+/**
+ * Says why a service would start without its data, and how to keep the data.
+ * @param keys the key of each volume in the compose file, by its name on the swarm
+ */
 export function describeLoss(
   loss: Loss,
   inventory: Inventory,
@@ -55,6 +61,7 @@ function isMissing(loss: Loss): loss is MissingData {
   return loss.reason === 'missing' || loss.reason === 'replaced' || loss.reason === 'empty';
 }
 
+/** Describes recorded data that isn't on the disk where the service looks for it. */
 export function describeMissing(
   { entry, reason, node }: MissingData,
   inventory: Inventory,
@@ -62,15 +69,16 @@ export function describeMissing(
 ): Cause {
   const { kind, source, device, path } = entry;
   const place = placeText({ ...entry, subpath: undefined });
-  const former = entry.nodes.map(({ name }) => name);
+  const recordedNodes = entry.nodes.map(({ name }) => name);
   const [home] = nodesOf(entry, inventory).filter((other) => other !== node);
-  if (node && home && former.length === 1 && mayStillHave(home, entry, inventory)) {
+  // The data may be intact on its only recorded node, while the service runs on another node.
+  if (node && home && recordedNodes.length === 1 && mayStillHave(home, entry, inventory)) {
     const cause = `its files are in ${place} on ${nameOf(home)}, but swarm has moved the service to ${nameOf(node)}`;
     // A move from a node to itself copies nothing, and makes that node's copy the live one.
     return { cause, fix: `take it back to its data: ${moveCommand(environment, source, nameOf(home), nameOf(home))}` };
   }
   const state = { missing: 'is gone', replaced: 'was removed and created again', empty: 'is empty' }[reason];
-  const name = node ? nameOf(node) : former.join(', ');
+  const name = node ? nameOf(node) : recordedNodes.join(', ');
   const cause = `${place}${name && ` on ${name}`} ${state}`;
   if (kind === 'unnamed')
     return {
@@ -89,6 +97,7 @@ export function describeMissing(
   return { cause, fix: `${copy}restore its backup if it has one: ${restoreCommand(environment, source, target)}` };
 }
 
+/** Describes data that is left behind: it stays on its disk, but the service's next task would look elsewhere. */
 function describeLeft(loss: LeftData, { record }: Inventory, keys: ReadonlyMap<string, string>): Cause {
   const { entry, reason, nodes, place: newPlace, path: newPath } = loss;
   const { service, path: oldPath } = entry;
@@ -104,7 +113,7 @@ function describeLeft(loss: LeftData, { record }: Inventory, keys: ReadonlyMap<s
       fix: `stay with ${entry.image.replace(/@.*/, '')} and its settings, or migrate the data (${page('volumes.md#change-a-mount-or-an-image')})`,
     };
   }
-  // The same volume is mounted at another path.
+  // With a new path, the same volume is mounted at that path.
   if (newPath !== undefined) {
     return {
       cause: `${service} gets ${placeText(entry)} at ${newPath}, and starts empty if it still looks in ${oldPath}`,
@@ -128,7 +137,10 @@ function describeLeft(loss: LeftData, { record }: Inventory, keys: ReadonlyMap<s
   };
 }
 
-/** Returns the end of a fix. It is empty for a volume that no compose file names, which is no place to copy to. */
+/**
+ * Returns the end of a fix, which suggests copying the files to the new place. It is empty if the new place is a volume
+ * that the compose file doesn't declare.
+ */
 function copyAdvice({ source }: DataEntry, newPlace: Place, keys: ReadonlyMap<string, string>): string {
   if (newPlace.kind !== 'folder' && !keys.has(newPlace.source)) return '';
   const leavesSubfolder = newPlace.source === source && newPlace.subpath === undefined;
@@ -136,7 +148,7 @@ function copyAdvice({ source }: DataEntry, newPlace: Place, keys: ReadonlyMap<st
   return `, or first ${action} ${placeText(newPlace)} (${page('volumes.md#change-a-mount-or-an-image')})`;
 }
 
-/** True if a node has the marked files, or couldn't be read. */
+/** True if the node's volume has the marker of the recorded data, or if the node couldn't be read. */
 function mayStillHave(node: ApiNode, entry: DataEntry, { disks }: Inventory): boolean {
   const disk = disks.get(node.ID);
   return disk === undefined || markerOn(entry, disk) === 'present';

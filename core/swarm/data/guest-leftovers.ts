@@ -1,4 +1,7 @@
-/** Decides what is removed with a guest's application. Whatever somebody else may need stays. */
+/**
+ * Decides what is cleaned up on the nodes after the services of a guest's application were removed. Volumes and images
+ * are only deleted for a temporary application, and whatever another stack or application may need stays.
+ */
 import { repositoryOf } from '../../compose/image';
 import { STACK_LABEL } from '../../compose/objects';
 import type { ApiListedContainer, ApiListedImage, ApiNode, ApiService, ApiVolume } from '../../docker/types';
@@ -22,7 +25,7 @@ export interface Leftovers {
   stacks: string[];
   /** The stacks whose volumes are deleted. */
   deletedStacks: string[];
-  /** Names of the volumes that stay whatever their label is, as other stacks have them. */
+  /** Names of the volumes that other stacks mount or have recorded. They stay even with a deleted stack's label. */
   usedVolumes: string[];
   /** The repositories whose unused images are deleted. */
   repositories: readonly string[];
@@ -32,26 +35,37 @@ export function stacksEverOf({ stacks, formerStacks }: GuestRecord): string[] {
   return [...stacks, ...formerStacks];
 }
 
+/** Decides what may be deleted. @param record the record of the removed application */
 export function leftoversOf(record: GuestRecord, { services, guests, dataRecords }: Remains): Leftovers {
-  const others = guests.filter((other) => !isSameApplication(other, record));
-  const taken = [...services.map(({ Spec }) => stackOf(Spec)), ...others.flatMap((other) => other.stacks)];
-  const stacks = stacksEverOf(record).filter((stack) => !taken.includes(stack));
+  const otherApplications = guests.filter((other) => !isSameApplication(other, record));
+  const stacksInUse = [
+    ...services.map(({ Spec }) => stackOf(Spec)),
+    ...otherApplications.flatMap((other) => other.stacks),
+  ];
+  const stacks = stacksEverOf(record).filter((stack) => !stacksInUse.includes(stack));
   if (!record.isTemporary) return { stacks, deletedStacks: [], usedVolumes: [], repositories: [] };
-  // The volumes of a stack that another application has had may have that application's data.
-  const deletedStacks = stacks.filter((stack) => !others.some(({ formerStacks }) => formerStacks.includes(stack)));
+  // A stack keeps its volumes if another application has had a stack of that name, as they may have its data.
+  const deletedStacks = stacks.filter(
+    (stack) => !otherApplications.some(({ formerStacks }) => formerStacks.includes(stack)),
+  );
   const mounted = services.flatMap(({ Spec }) => volumeMounts(Spec)).map(({ volume }) => volume);
   const recorded = dataRecords.filter(({ stack }) => !stacks.includes(stack)).flatMap(({ entries }) => entries);
   const usedVolumes = [...mounted, ...recorded.map(({ source }) => source)];
   return { stacks, deletedStacks, usedVolumes, repositories: record.repositories };
 }
 
-/** True for a task of a deleted stack, and for the anchor of one of its unnamed volumes. */
+/**
+ * True for a container to remove: a task of a deleted stack, or an "anchor" of that stack, which never runs and only
+ * keeps an unnamed volume in use.
+ */
 export function isLeftContainer({ Labels }: ApiListedContainer, { deletedStacks }: Leftovers): boolean {
   return deletedStacks.some((stack) => Labels?.[STACK_LABEL] === stack || Labels?.[ANCHOR_LABEL] === stack);
 }
 
+/** True for a volume to remove: it has the label of a deleted stack, and no other stack uses it. */
 export function isLeftVolume({ Name, Labels }: ApiVolume, { deletedStacks, usedVolumes }: Leftovers): boolean {
-  // Docker labels a volume after the first service that mounts it, which may be that of a guest's routes.
+  // The volumes of the HTTPS proxies always stay. One may have a guest's label, as Docker labels a volume after the
+  // first service that mounts it, and the service for a guest's routes mounts them too.
   if (Name.startsWith(`${HTTPS_STACK}_`) || usedVolumes.includes(Name)) return false;
   return deletedStacks.some((stack) => Labels?.[STACK_LABEL] === stack);
 }
@@ -67,8 +81,9 @@ export function leftImages(
 }
 
 /**
- * Lists a node's labels for the pins and volumes of the deleted stacks. A name isn't proof enough, as `shop_next_db` may be
- * that of the stack `shop_next`.
+ * Lists the labels to remove from a node: those for the pins and volumes of the deleted stacks. A label stays if its
+ * volume stays, or if a constraint names it. Its name alone proves too little: `shop_next_db` may belong to the stack
+ * `shop`, or to `shop_next`.
  * @param kept names of the volumes that stay on the node
  */
 export function leftLabels(

@@ -1,4 +1,8 @@
-/** Finds the volumes and folders whose set-up was cut short, and says how to go on. */
+/**
+ * Finds the volumes and folders in which a database's set-up was cut short, and says how to go on. A database only
+ * creates its users and tables in an empty folder, so its next task would start without them. The deployment that sees
+ * the first task end early leaves a marker file there, and later releases are refused while that file exists.
+ */
 import { posix } from 'node:path';
 import { commandLine } from '../../command-line';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
@@ -12,6 +16,7 @@ import { removeCommand } from './volumes/advice';
 export interface HalfSetUp {
   place: Place;
   node: ApiNode;
+  /** The files on the node that say that the place is half set up. */
   markers: Marker[];
   /** True for a volume that only a container can mount. Default: false. */
   isRemote?: boolean;
@@ -23,45 +28,44 @@ export function writtenPlaces(specs: readonly ServiceSpec[], inventory: Inventor
   return [...new Map(mounted.map((place) => [nameOfPlace(place), place])).values()];
 }
 
-/** Lists the places of these services that an earlier deployment has marked. */
+/** Lists the places of these services that an earlier deployment has marked as half set up, once for each node. */
 export function findHalfSetUp(specs: readonly ServiceSpec[], inventory: Inventory): HalfSetUp[] {
-  return writtenPlaces(specs, inventory).flatMap((place) =>
-    inventory.nodes.flatMap((node) => {
+  const halfSetUps: HalfSetUp[] = [];
+  for (const place of writtenPlaces(specs, inventory)) {
+    for (const node of inventory.nodes) {
       const disk = inventory.disks.get(node.ID);
-      const markers = halfSetUpMarkers(place, disk).filter(({ path }) => disk?.paths.get(path)?.content === 'other');
-      return disk && markers.length > 0 ? { place, node, markers, isRemote: isOutOfReach(place, disk) } : [];
-    }),
-  );
+      if (!disk) continue;
+      // The content `other` means that the path exists, and is no folder.
+      const markers = halfSetUpMarkers(place, disk).filter(({ path }) => disk.paths.get(path)?.content === 'other');
+      if (markers.length > 0) halfSetUps.push({ place, node, markers, isRemote: isOutOfReach(place, disk) });
+    }
+  }
+  return halfSetUps;
 }
 
-/** Follows the `fixes` of {@link describeHalfSetUp}. */
+/** The last line of a refusal. It is printed below the `fixes` of {@link describeHalfSetUp}. */
 export const HALF_SET_UP_FIX = 'do one of these, then deploy again';
 
 export function describeHalfSetUp(
-  found: readonly HalfSetUp[],
+  halfSetUps: readonly HalfSetUp[],
   environment: string,
 ): { cause: string; fixes: string[] } {
-  const places = found.map(({ place, node }) => `${placeText(place)} on ${nameOf(node)}`).join(' and ');
+  const places = halfSetUps.map(({ place, node }) => `${placeText(place)} on ${nameOf(node)}`).join(' and ');
   return {
     cause: `${places} may be half set up, as the first task there has ended early: a database would start without its users or tables`,
-    fixes: found.flatMap((one) => fixesFor(one, environment)),
+    fixes: halfSetUps.flatMap((halfSetUp) => fixesFor(halfSetUp, environment)),
   };
 }
 
-function fixesFor(found: HalfSetUp, environment: string): string[] {
-  const unmark = commandLine(
-    'ssh',
-    environment,
-    nameOf(found.node),
-    '--',
-    'rm',
-    ...found.markers.map(({ path }) => quote(path)),
-  );
+/** Returns the user's two choices: to delete the files and repeat the set-up, or to remove only the markers. */
+function fixesFor(halfSetUp: HalfSetUp, environment: string): string[] {
+  const { place, node, markers, isRemote } = halfSetUp;
+  const unmark = commandLine('ssh', environment, nameOf(node), '--', 'rm', ...markers.map(({ path }) => quote(path)));
   return [
-    found.isRemote
-      ? `to repeat the set-up, if ${placeText(found.place)} was empty before: delete the files in it, and only then run: ${unmark}`
-      : `to repeat the set-up, first: ${describeRemoval(found, environment)}`,
-    `to use the files as they are, ${found.isRemote ? 'delete nothing, and run' : 'first'}: ${unmark}`,
+    isRemote
+      ? `to repeat the set-up, if ${placeText(place)} was empty before: delete the files in it, and only then run: ${unmark}`
+      : `to repeat the set-up, first: ${describeRemoval(halfSetUp, environment)}`,
+    `to use the files as they are, ${isRemote ? 'delete nothing, and run' : 'first'}: ${unmark}`,
   ];
 }
 

@@ -1,6 +1,10 @@
 /**
  * Decides what becomes of each `VOLUME` of an image that no mount covers. Docker compose passes such an unnamed volume
- * on to the next container. Swarm gives each task a new one, and deletes the old one with its task.
+ * on to the next container. Swarm gives each task a new one, and deletes the old one with its task. So {@link useOf}
+ * decides whether the volume holds data, and if it does, {@link keepImageVolumes} adds a kept mount for it.
+ *
+ * In this file, the mount "above" a path is the innermost mount that contains it: for /var/lib/postgresql/data, that
+ * may be a volume at /var/lib/postgresql. `mounts` in backticks is the setting of a stack in the environment file.
  */
 import { repositoryOf } from '../../compose/image';
 import { dataVolumeKey, normalPath } from '../../compose/mounted';
@@ -79,30 +83,38 @@ export function dataPaths(workload: Workload): string[] {
   return folder === undefined ? (workload.image?.volumes.filter((path) => !isScratch(path)) ?? []) : [folder];
 }
 
-/** PostgreSQL's images name the exact folder: from 18 on, one for each major version within the same `VOLUME`. */
+/**
+ * Returns the value of `PGDATA` for an image that sets it; the service's value overrides the image's. It is the exact
+ * folder of PostgreSQL's data: from version 18 on, each major version has its own within the same `VOLUME`.
+ */
 export function postgresFolder({ spec, image }: Workload): string | undefined {
   const isSetting = (variable: string): boolean => variable.startsWith('PGDATA=/');
-  // Other services may get the variable from a shared env_file.
+  // Only the image proves that this is PostgreSQL, as other services may get the variable from a shared env_file.
   const inImage = image?.variables.find(isSetting);
   const setting = inImage && (spec.TaskTemplate.ContainerSpec?.Env?.findLast(isSetting) ?? inImage);
   return setting && normalPath(setting.slice('PGDATA='.length));
 }
 
-/** Returns the name of the volume that `mounts: { 'service:/path': data }` stands for. */
+/**
+ * Returns the name of the volume that is made for one path of one service, such as `shop_folder-cache-data` for /data
+ * of `shop_cache`. The setting `mounts: { 'cache:/data': data }` stands for the same volume.
+ */
 export function ownVolume(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: string): string {
   return `${stackOf(spec) ?? ''}_${dataVolumeKey(mountsKey(spec, path))}`;
 }
 
-/** Returns the key of a path under `mounts` of the stack. */
+/** Returns the key of a service's path in the stack's setting `mounts`, such as `cache:/data`. */
 export function mountsKey(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: string): string {
   return `${spec.Name.slice((stackOf(spec) ?? '').length + 1)}:${path}`;
 }
 
 /**
- * - `data`: gets a mount. That is the rule for one replica, and for the one task that a global service has on each node.
+ * What an unnamed volume is used for.
+ * - `data`: it gets a kept mount. That is the rule for a service with one replica, and for a global service.
  * - `disposable`: each task starts with the files of the image.
- * - `unclear`: several replicas would share the files, so the user has to decide once there are any (undecided.ts).
- * - `unused`: by its settings, a database stores nothing there. That ends with its first file.
+ * - `unclear`: several replicas would share the files, so the user has to decide once there are files (undecided.ts).
+ * - `unused`: it is a database's folder, but the service's settings suggest that nothing is stored there. This only
+ *   applies while the volume has no files.
  */
 export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
 
@@ -110,15 +122,17 @@ export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
 export function useOf(workload: Workload, path: string, policies: VolumePolicies = {}): VolumeUse {
   const { spec } = workload;
   const above = placeAbove(spec, path);
-  const own = ownVolume(spec, path);
-  const policy = ownValue(policies, own) ?? policyOf(above?.source ?? own, policies);
+  const volumeForPath = ownVolume(spec, path);
+  // A policy that names the path's volume counts first, then the policy of the mount above, then the default.
+  const policy = ownValue(policies, volumeForPath) ?? policyOf(above?.source ?? volumeForPath, policies);
   if (policy === 'disposable' || isScratch(path) || isAnyJob(spec)) return 'disposable';
-  // WordPress copies its code into its `VOLUME` at each start, and keeps a site's own files in this folder.
+  // With `wp-content` mounted, WordPress has a site's own files there. Its `VOLUME` then only has the code, which it
+  // copies from the image at each start.
   if (mountsIn(spec).some(({ Target }) => Target === `${path}/wp-content`)) return 'disposable';
   const isDatabase = isDatabaseAt(workload, path);
   if (isDatabase && seemsUnused(workload, path) && !workload.hasUnnamedFilesAt?.(path)) return 'unused';
   if ((withoutUpdateStop(spec).Mode.Replicated?.Replicas ?? 1) === 1) return 'data';
-  // Replicas that share the volume above expect to share this part of it too. No database allows that.
+  // Several replicas that share the mount above expect to share this subfolder too. Database servers can't share files.
   return above && !isDatabase ? 'data' : 'unclear';
 }
 
@@ -130,7 +144,10 @@ function seemsUnused(workload: Workload, path: string): boolean {
   return !placeAbove(workload.spec, path) && (runsClient(command) || savesNothing(command));
 }
 
-/** True if a service has an unnamed volume, or an unmounted `PGDATA`, whose files may have to last, unless a setting says otherwise. */
+/**
+ * True if a service has an unnamed volume or an unmounted `PGDATA` that isn't disposable. The user's policies, which
+ * could make it disposable, are not considered.
+ */
 export function hasLastingVolumes(workload: Workload): boolean {
   const unmounted = dataPaths(workload).filter((path) => !mountAbove(workload.spec, path));
   return [...unnamedPaths(workload), ...unmounted].some((path) => useOf(workload, path) !== 'disposable');
@@ -157,7 +174,7 @@ export interface MountContext {
 
 /**
  * Returns the spec with a mount for each `VOLUME` that holds data.
- * @param before the service so far, whose added mounts stay
+ * @param before the spec of the running service, whose kept mounts stay where possible; undefined for a new service
  */
 export function keepImageVolumes(
   workload: Workload,
@@ -180,7 +197,12 @@ export function keepImageVolumes(
   return withKeptMounts(plain.spec, [...staying, ...added]);
 }
 
-/** Returns what a kept mount becomes in the next version of its service; undefined if that version doesn't get it. */
+/**
+ * Returns what a kept mount becomes in the next version of its service; undefined if that version doesn't get it. The
+ * mount is dropped if the compose file mounts something at its path, if the path becomes disposable, or if the service
+ * gets more replicas and the path's use isn't `data` for them. Otherwise it normally lasts as long as the image has the
+ * `VOLUME`.
+ */
 function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around: MountContext): ApiMount | undefined {
   const { spec, image } = next;
   const path = mount.Target;
@@ -194,40 +216,41 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   // An image that wasn't read may still have the VOLUME.
   const mayBeUnnamed = isUnnamed || !image;
   const above = placeAbove(before, path);
-  // A subfolder of a declared mount follows that mount. Without the VOLUME, the declared mount covers the path by itself.
+  // A kept subfolder of a declared mount becomes the same subfolder of the next version's mount. If the next image has
+  // no VOLUME there, the declared mount covers the path by itself.
   const isSubfolder = above?.subpath && isSamePlace(above, placeIn(mount));
   if (isSubfolder) return mayBeUnnamed ? mountWithin(spec, path) : undefined;
   if (mayBeUnnamed) return mount;
-  // Redis 8 still writes to /data, but has dropped its VOLUME.
+  // The mount also stays for a new version of the same image that has no VOLUME at all: Redis 8 still writes to /data.
   const isSameProgram = repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
   return isSameProgram && image.volumes.length === 0 ? mount : undefined;
 }
 
 /**
- * Returns the mount that keeps the files of a `VOLUME`. It prefers a subfolder of the volume or folder above, so that its
- * backups, moves and restores include the files. For example, with `data:/var/lib/postgresql`, the `VOLUME`
+ * Returns the mount that keeps the files of a `VOLUME`. It prefers a subfolder of the volume or folder above, so that
+ * its backups, moves and restores include the files. For example, with `data:/var/lib/postgresql`, the `VOLUME`
  * /var/lib/postgresql/data gets the subfolder `data` of that volume. In all other cases, it gets a volume of its own.
  */
 function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: MountContext): ApiMount {
   const above = placeAbove(spec, path);
-  const own = ownMount(spec, path);
-  // A node that joins later has no subfolder for a global service.
-  if (isGlobal(spec.Mode)) return own;
-  if (!above) return own;
-  // The subfolder has to be created on the node's disk, before the task starts.
-  if (above.isRemote || isTemplate(above)) return own;
-  if ([...disks.values()].some((disk) => !rootsOf(above, disk))) return own;
-  // Two databases that share the volume above would get the same subfolder.
+  const separateVolume = ownMount(spec, path);
+  // A global service can't use a subfolder, as a node that joins later wouldn't have it.
+  if (isGlobal(spec.Mode)) return separateVolume;
+  if (!above) return separateVolume;
+  // The subfolder has to be created on the node's disk before the task starts, which these mounts don't allow.
+  if (above.isRemote || isTemplate(above)) return separateVolume;
+  if ([...disks.values()].some((disk) => !rootsOf(above, disk))) return separateVolume;
+  // Two databases that share the volume above must not get the same subfolder.
   const getsSameSubfolder = (other: ServiceSpec): boolean =>
     other.Name !== spec.Name &&
     placeAbove(other, path)?.source === above.source &&
     repositoryOf(imageOf(other)) === repositoryOf(imageOf(spec)) &&
     useOf({ spec: withoutKeptMounts(other), image }, path) === 'data';
-  if (isDatabaseAt({ spec, image }, path) && specs.some(getsSameSubfolder)) return own;
+  if (isDatabaseAt({ spec, image }, path) && specs.some(getsSameSubfolder)) return separateVolume;
   const lacksSubpath = (node: ApiNode): boolean =>
     !isStaleJoin(node) && !supportsSubpath(node.Description.Engine.EngineVersion);
-  if (above.kind === 'volume' && nodes.some(lacksSubpath)) return own;
-  return mountWithin(spec, path) ?? own;
+  if (above.kind === 'volume' && nodes.some(lacksSubpath)) return separateVolume;
+  return mountWithin(spec, path) ?? separateVolume;
 }
 
 /** Returns the mount of the named volume that stands for one `VOLUME` of one service. */
@@ -244,7 +267,10 @@ function mountWithin(spec: ServiceSpec, path: string): ApiMount | undefined {
   return { ...mount, Target: path, VolumeOptions: { ...mount.VolumeOptions, Subpath: place.subpath } };
 }
 
-/** Returns the place of a path within a mount. An added mount of a subfolder has the source of the mount above it. */
+/**
+ * Returns the place of a path within a mount. For a kept mount of a subfolder, the place is given as a subfolder of the
+ * mount above: /srv with the subpath `data`, and not the folder /srv/data.
+ */
 export function placeOfMount(spec: ServiceSpec, mount: ApiMount, path = mount.Target): Place | undefined {
   const [place, above] = [placeIn(mount, path), placeAbove(spec, path)];
   return above && isSamePlace(above, place) ? above : place;

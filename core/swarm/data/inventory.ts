@@ -35,10 +35,10 @@ export interface Inventory extends SwarmSnapshot {
 /** Adds to a spec what the inventory knows of its image and its unnamed volumes. */
 export function workloadOf(spec: ServiceSpec, { images, disks, record }: Inventory): Workload {
   const hasUnnamedFilesAt = (path: string): boolean => {
-    const isAtPath = (one: DataEntry | UnnamedVolume): boolean =>
-      one.kind === 'unnamed' && one.service === spec.Name && one.path === path;
+    const isAtPath = (volume: DataEntry | UnnamedVolume): boolean =>
+      volume.kind === 'unnamed' && volume.service === spec.Name && volume.path === path;
     const hasFiles = (disk: Disk): boolean =>
-      unnamedOn(disk).some((one) => isAtPath(one) && contentOf(one, disk) === 'files');
+      unnamedOn(disk).some((volume) => isAtPath(volume) && contentOf(volume, disk) === 'files');
     return record.entries.some(isAtPath) || [...disks.values()].some(hasFiles);
   };
   return { spec, image: images.get(imageOf(spec)), hasUnnamedFilesAt };
@@ -49,7 +49,10 @@ export function nodesOf({ nodes }: Pick<DataEntry, 'nodes'>, snapshot: SwarmSnap
   return snapshot.nodes.filter(({ ID }) => nodes.some(({ id }) => id === ID));
 }
 
-/** Returns the nodes on which a service runs, or has run last. */
+/**
+ * Returns the nodes that a service is pinned to, or else those on which it runs or has run last. If the swarm knows no
+ * such node for a service without a pin, the nodes in the record of data count.
+ */
 export function homesOf(service: ApiService, inventory: Inventory): ApiNode[] {
   const homes = nodesWithDataOf(service, inventory);
   if (homes.length > 0 || pinOf(service.Spec)) return homes;
@@ -78,7 +81,8 @@ export function mountedData(
   for (const path of new Set([...ofImage, ...targets])) {
     const place = placeAt(workload, path);
     if (!place || mountAbove(spec, path)?.ReadOnly || isDisposable(place, policies)) continue;
-    // Such a folder belongs to the node, like the Docker socket or the working folder of an agent.
+    // System folders and the folders of a global service are no data of the stack. They belong to the node, like the
+    // Docker socket or the working folder of an agent.
     if (place.kind === 'folder' && (isOfSystem(place.source) || isGlobal(spec.Mode))) continue;
     entries.push({ ...place, ...entryFor(spec, path, nodes), isOfImage: ofImage.includes(path) || undefined });
   }
@@ -93,20 +97,20 @@ function entryFor(spec: ServiceSpec, path: string, nodes: readonly ApiNode[]): O
 /** Lists a service's unnamed volumes on a node, the newest first. */
 export function unnamedOf({ Spec }: ApiService, node: ApiNode, { disks, tasks }: Inventory): UnnamedVolume[] {
   const disk = disks.get(node.ID);
-  // Users rescue an unnamed volume by mounting it with its name.
+  // Leaves out a volume that a task mounts by its name, which is how users save an unnamed volume by hand.
   const isMounted = (volume: string): boolean =>
     tasks.some((task) => task.Spec.ContainerSpec?.Mounts?.some(({ Source }) => Source === volume));
   return disk ? unnamedOn(disk).filter(({ service, source }) => service === Spec.Name && !isMounted(source)) : [];
 }
 
-/** Returns the volume that gets the files of a path when its unnamed volume is rescued. */
+/** Returns the named volume to which the files of a path are moved first when they leave their unnamed volume. */
 export function rescuePlace(spec: ServiceSpec, path: string): Place {
   return { kind: 'volume', source: ownVolume(spec, path) };
 }
 
 /**
- * Lists the data that a service has in unnamed volumes. If swarm has replaced the task since the record was written, the
- * data is still in the recorded volume, as long as that has its files.
+ * Lists the data that a service has in unnamed volumes. If swarm has replaced the task since the record was written,
+ * the data is still in the recorded volume, as long as that has its files.
  */
 export function unnamedData(service: ApiService, inventory: Inventory): DataEntry[] {
   const workload = workloadOf(service.Spec, inventory);
@@ -134,7 +138,8 @@ function newestUnnamedEntry(
   const { Spec } = service;
   const disk = inventory.disks.get(node.ID);
   const volume = unnamedOf(service, node, inventory).find((one) => one.path === path);
-  // A stop for an update may have deleted the container, after its files were rescued.
+  // A node without such a volume has no data, unless the service is stopped for an update: that stop may have deleted
+  // the container after its files were moved to the `rescuePlace`.
   if (!volume && disk && !isStoppedForUpdate(Spec)) return undefined;
   const entry: DataEntry = {
     kind: 'unnamed',
@@ -142,13 +147,13 @@ function newestUnnamedEntry(
     ...entryFor(Spec, path, [node]),
     isOfImage: true,
   };
-  // A database may write its first file at any moment.
+  // A database's volume counts even while it is empty, as the first file may be written at any moment.
   if (isDatabaseAt(workloadOf(Spec, inventory), path)) return entry;
-  // Many images declare a `VOLUME` that nothing writes to.
+  // Other volumes don't count while nothing was written to them, as many images declare a `VOLUME` that they never use.
   return ['empty', 'unchanged'].includes(contentOf(entry, disk)) ? undefined : entry;
 }
 
-/** Lists the recorded unnamed volumes of a service that has neither got a mount for them, nor given them up. */
+/** Lists a service's recorded unnamed volumes, except at paths that have got a mount or have become disposable. */
 export function recordedUnnamed({ Spec }: ApiService, inventory: Inventory): DataEntry[] {
   const needsMount = (path: string): boolean =>
     !mountsIn(Spec).some(({ Source, Target }) => Source && Target === path) &&
@@ -163,12 +168,12 @@ export function dataOf(name: string, inventory: Inventory): DataEntry[] {
   if (!service) return recorded;
   const workload = workloadOf(service.Spec, inventory);
   const mounted = mountedData(workload, inventory.record.policies, homesOf(service, inventory));
-  // The image may have been pruned, or its node may be down.
+  // If the image couldn't be read, as it was pruned or its node is down, the record supplies the image's data paths.
   const remembered = workload.image
     ? []
     : recorded.filter((entry) => entry.isOfImage && isStillMounted(entry, workload));
-  const others = mounted.filter(({ path }) => !remembered.some((entry) => entry.path === path));
-  return [...unnamedData(service, inventory), ...remembered, ...others];
+  const atOtherPaths = mounted.filter(({ path }) => !remembered.some((entry) => entry.path === path));
+  return [...unnamedData(service, inventory), ...remembered, ...atOtherPaths];
 }
 
 /** True if a workload has the entry's volume or folder at the entry's path. */
@@ -178,6 +183,7 @@ export function isStillMounted(entry: DataEntry, workload: Workload): boolean {
 
 /** Returns the nodes that have files of an entry, or can't be asked. Any node counts if the entry's nodes are gone. */
 export function nodesThatMayHave(entry: DataEntry, inventory: Inventory): ApiNode[] {
-  const own = nodesOf(entry, inventory);
-  return (own.length > 0 ? own : inventory.nodes).filter(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
+  const recordedNodes = nodesOf(entry, inventory);
+  const candidates = recordedNodes.length > 0 ? recordedNodes : inventory.nodes;
+  return candidates.filter(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
 }

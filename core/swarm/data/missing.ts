@@ -1,4 +1,7 @@
-/** Finds recorded data that is no longer on the disks. */
+/**
+ * Finds recorded data that is no longer on the disks. For example, the record of data says that `shop_db` has files in
+ * the volume `shop_data` on node2, but somebody has deleted that volume. Docker would create it again, empty.
+ */
 import type { ApiNode, ApiService } from '../../docker/types';
 import { nameOf } from '../nodes';
 import { isGlobal } from '../services/mode';
@@ -28,7 +31,7 @@ export interface MissingData {
   node?: ApiNode;
 }
 
-/** Compares the recorded data of a service with the disks. A node that can't be asked proves nothing. */
+/** Compares the recorded data of a service with the disks. Data on a node that couldn't be read isn't missing. */
 export function missingData(name: string, inventory: Inventory): MissingData[] {
   const service = serviceNamed(name, inventory);
   const entries = recordedFor(name, inventory).filter((entry) => !entry.isRemote && !isTemplate(entry));
@@ -47,7 +50,8 @@ function missingMounts(service: ApiService, entries: readonly DataEntry[], inven
   const missing: MissingData[] = [];
   for (const entry of entries) {
     if (!isStillMounted(entry, workload)) continue;
-    // A single copy has to be wherever the service runs now. A further replica gets a new copy on its node.
+    // A service with one copy needs it on the node where it runs now. With several copies, only the recorded nodes are
+    // checked, as a further replica starts a new copy on its node.
     const nodes = hasOneCopy ? homes : nodesOf(entry, { ...inventory, nodes: homes });
     for (const node of nodes) {
       const reason = reasonOn(node, entry, isDatabaseAt(workload, entry.path), inventory);
@@ -76,12 +80,15 @@ function reasonOn(
   inventory: Inventory,
 ): MissingData['reason'] | undefined {
   const disk = inventory.disks.get(node.ID);
-  const former = nodesOf(entry, inventory);
-  const hadFiles = entry.hadFiles ?? former.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
-  if (!former.includes(node) && !hadFiles) return undefined;
+  const recordedNodes = nodesOf(entry, inventory);
+  const hadFiles =
+    entry.hadFiles ?? recordedNodes.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
+  // A service that has moved to another node loses nothing if its old copy had no files.
+  if (!recordedNodes.includes(node) && !hadFiles) return undefined;
   if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
   if (entry.isMarked && markerOn(entry, disk) === 'absent') return 'replaced';
-  // Other programs may delete all their files, but a database doesn't: somebody else has, or its disk isn't mounted.
+  // An emptied folder is only a loss for a database, which never deletes all its files: somebody else has deleted them,
+  // or their disk isn't mounted. Other programs may empty their folders.
   if (isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk)) return 'empty';
   return undefined;
 }
@@ -96,7 +103,8 @@ function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
 
     const marker = markerOn(entry, disk);
     if (marker === 'present') return true;
-    // The restore of a whole machine brings the files back, but not the marker. The node then has a new id.
+    // A copy without the marker is an old one, except on a restored machine: a node with the recorded name and a new
+    // id. The restore brings the files back, but not the marker.
     const isRestoredMachine = wasThere && !entry.nodes.some(({ id }) => id === node.ID);
     if (marker === 'absent' && !isRestoredMachine) return false;
     return mayHaveFiles(entry, disk);

@@ -1,4 +1,7 @@
-/** Decides what the record says after the nodes were read. */
+/**
+ * Decides which entries the record of data gets when it is written again, as at the end of a change
+ * (operations/data/record.ts).
+ */
 import { type Agreements } from '../../agreements';
 import type { ApiService } from '../../docker/types';
 import { isAnyJob } from '../services/mode';
@@ -10,32 +13,34 @@ import type { DataEntry } from './record';
 import { pinOf } from './volumes/marks';
 
 /**
- * Returns the entries to record for a service. Missing data stays in the record until it is back, or the user has agreed
- * to the loss.
+ * Returns the entries to record for a service: the data that it has now, and the recorded data that is missing. Missing
+ * data stays in the record until it is back, so that later releases still notice the loss.
+ * @param isAccepted true if the missing data is to be forgotten; see {@link isLossAgreed} and {@link hasPassedCheck}
  */
 export function entriesToRecord(service: ApiService, inventory: Inventory, isAccepted: boolean): DataEntry[] {
   const { ID, Spec } = service;
-  // A job without a pin gets any node's copy.
+  // Nothing is recorded for a job without a pin, as each run uses the copy of whichever node it gets.
   if (isAnyJob(Spec) && !pinOf(Spec)) return [];
   const recorded = recordedFor(Spec.Name, inventory);
   const hasWorked = inventory.tasks.some(
     (task) => task.ServiceID === ID && (task.Status.State === 'running' || isComplete(task)),
   );
-  // What a failed first start has left behind may be removed without a question.
-  if (!hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0) return [];
+  // Nothing is recorded for a service that has never worked, so that its files can be deleted without a later refusal.
+  const hasFailedFirstStart = !hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0;
+  if (hasFailedFirstStart) return [];
   const missing = isAccepted ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
   const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
   const entries = [...new Set(missing)];
   for (const entry of present) {
     const old = recorded.find((one) => one.path === entry.path && isSamePlace(one, entry));
-    const isKnown =
+    const areAllNodesRead =
       entry.nodes.length > 0 && entry.nodes.every(({ id }) => isInspected(entry, inventory.disks.get(id)));
-    if (old && !isKnown) {
+    if (old && !areAllNodesRead) {
       entries.push({ ...old, image: entry.image });
       continue;
     }
-    const found = asFound(entry, inventory.disks);
-    if (found) entries.push(found);
+    const updated = withStateOfDisks(entry, inventory.disks);
+    if (updated) entries.push(updated);
   }
   return entries;
 }
@@ -46,8 +51,11 @@ export function isLossAgreed(service: string, inventory: Inventory, agreements: 
 }
 
 /**
- * True if the check before a change has seen, and passed, the places in which a service now differs from the record. For
- * example, the files of a restored machine have no marker.
+ * True if the data that a service seems to miss after a change was accepted by the check before that change: the check
+ * found nothing missing, although it inspected the same places and saw no marker there. For example, the files of a
+ * restored machine have no marker.
+ * @param checked the inventory of the check before the change
+ * @param now the inventory after the change
  */
 export function hasPassedCheck(service: string, checked: Inventory, now: Inventory): boolean {
   const wasSeen = ({ entry, node }: MissingData): boolean => {
@@ -57,12 +65,15 @@ export function hasPassedCheck(service: string, checked: Inventory, now: Invento
   return missingData(service, checked).length === 0 && missingData(service, now).every(wasSeen);
 }
 
-/** Returns undefined if none of the entry's nodes has such a volume or folder. */
-function asFound(entry: DataEntry, all: Disks): DataEntry | undefined {
+/**
+ * Returns the entry with what the disks show, and with only the nodes that have its volume or folder. Returns undefined
+ * if no node has it.
+ */
+function withStateOfDisks(entry: DataEntry, allDisks: Disks): DataEntry | undefined {
   const nodes = entry.nodes.filter(
-    ({ id }) => all.has(id) && !['missing', 'other'].includes(contentOf(entry, all.get(id))),
+    ({ id }) => allDisks.has(id) && !['missing', 'other'].includes(contentOf(entry, allDisks.get(id))),
   );
-  const disks = nodes.flatMap(({ id }) => all.get(id) ?? []);
+  const disks = nodes.map(({ id }) => allDisks.get(id)).filter((disk) => disk !== undefined);
   if (disks.length === 0) return undefined;
   return {
     ...entry,

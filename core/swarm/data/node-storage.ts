@@ -1,4 +1,8 @@
-/** Finds the storage that is on a node's own disk, although a service's spec doesn't show that. */
+/**
+ * Finds a service's "node storage": data on one node's own disk that its spec doesn't show as such. A bind mount may be
+ * a local folder or a network share, and an existing volume may be local although the compose file declares it as NFS.
+ * A release lists this storage in a label of the service, and pins the service to it as to a local volume.
+ */
 import type { ApiNode, ApiVolume, ServiceSpec } from '../../docker/types';
 import { serviceNamed } from '../snapshot';
 import { homesOf, type Inventory, mountedData, recordedFor } from './inventory';
@@ -14,7 +18,8 @@ const SHARED = /^(nfs|cifs|smb|fuse|ceph|gfs|ocfs|lustre|gpfs|fhgfs|v9fs|vboxsf|
 
 /**
  * Lists the folders that keep a service on its node, and the volumes that are local although they are declared with a
- * driver or a device. For example, a service with `/srv/uploads:/uploads` gets `/srv/uploads`, unless that folder is on NFS.
+ * driver or a device. For example, a service with `/srv/uploads:/uploads` gets `/srv/uploads`, unless that folder is on
+ * NFS.
  */
 export function findNodeStorage(spec: ServiceSpec, inventory: Inventory): string[] {
   const running = serviceNamed(spec.Name, inventory);
@@ -23,10 +28,10 @@ export function findNodeStorage(spec: ServiceSpec, inventory: Inventory): string
     homes: running ? homesOf(running, inventory) : [],
     foundBefore: running ? nodeStorageOf(running.Spec) : [],
   };
-  const found = mountedData({ spec: withoutKeptMounts(spec) }, inventory.record.policies)
+  const names = mountedData({ spec: withoutKeptMounts(spec) }, inventory.record.policies)
     .map((place) => nodeStorageAt(place, service, inventory))
     .filter((storage) => storage !== undefined);
-  return [...new Set(found)].sort();
+  return [...new Set(names)].sort();
 }
 
 interface MountingService {
@@ -36,7 +41,7 @@ interface MountingService {
   foundBefore: readonly string[];
 }
 
-/** Returns the volume's name or the folder's path if a place is such storage; else undefined. */
+/** Returns the volume's name or the folder's path if a place is node storage; else undefined. */
 function nodeStorageAt(place: Place, service: MountingService, inventory: Inventory): string | undefined {
   const { kind, source, device, isRemote } = place;
   const { homes, foundBefore } = service;
@@ -45,7 +50,8 @@ function nodeStorageAt(place: Place, service: MountingService, inventory: Invent
   const hasUnreachableHome = homes.some(({ ID }) => !disks.has(ID));
   const wasLocal = kind === 'volume' && hasUnreachableHome && foundBefore.includes(source);
   if (wasLocal || copies.some(isLocal)) {
-    // The compose file has given the volume a device, but the copy that exists keeps its own settings.
+    // A local volume is only listed if the compose file declares it with a device or a driver. Docker ignores those
+    // settings for a copy that exists already.
     const isDeclaredElsewhere = Boolean(device ?? isRemote);
     return isDeclaredElsewhere ? source : undefined;
   }
@@ -58,10 +64,10 @@ function nodeStorageAt(place: Place, service: MountingService, inventory: Invent
 function staysWithFolder({ spec, homes, foundBefore }: MountingService, folder: string, inventory: Inventory): boolean {
   const { disks } = inventory;
   if (isOfSystem(folder) || !mayBeRescheduled(spec)) return false;
-  // The server of an NFS share has the folder on its own disk, so one node that mounts it decides.
+  // The folder is shared if any node has it on a network file system. The share's server has it on its own disk.
   if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return false;
   if (foundBefore.includes(folder)) return true;
-  // Replicas that run on several nodes already use a folder on each.
+  // Replicas that have run on several nodes aren't tied to one of them, as each node has a folder of its own.
   const hasUsedSeveralNodes =
     homes.length > 1 || recordedFor(spec.Name, inventory).some(({ nodes }) => nodes.length > 1);
   if (replicasOf(spec) > 1 && hasUsedSeveralNodes) return false;

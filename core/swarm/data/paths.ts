@@ -1,4 +1,4 @@
-/** What a path tells about the files in it. */
+/** Guesses from paths, images and commands whether files are data, and whether a service is a database. */
 import { repositoryOf } from '../../compose/image';
 import { type ServiceSpec } from '../../docker/types';
 
@@ -39,7 +39,10 @@ const DATABASE_FOLDERS = [
   /^\/(data\/db|prometheus|opt\/couchdb\/data|var\/opt\/mssql|usr\/share\/(elastic|open)search\/data)$/,
 ];
 
-/** Databases that use /data, like many other programs: by the image's name, or a variable that derived images inherit. */
+/**
+ * Identifies the databases that keep their files in /data, which many other programs use too. It matches the image's
+ * name, or a variable that derived images inherit.
+ */
 const IN_DATA = /(^|\/)(redis|valkey|keydb|dragonfly|mongo|neo4j|minio)(-stack(-server)?)?$|^(REDIS|VALKEY)_VERSION=/;
 
 /**
@@ -51,7 +54,7 @@ export function isDatabaseFolder(path: string, image: string, variables: readonl
   return DATABASE_FOLDERS.some((folder) => folder.test(path));
 }
 
-/** An unknown command may be a script that starts the server, so a client has to be recognized. */
+/** Commands of clients. No other command is taken for a client, as it may be a script that starts the server. */
 const CLIENT_SIGNS = [
   /\b(pg_|mysql|mariadb-|mongo|redis-|valkey-)(dump|dumpall|restore|import|export|cli|sh)\b/,
   /\b(psql|createdb)\b|\b(mysql|mariadb|mongo) (.* )?(-h|--host)/,
@@ -64,7 +67,11 @@ export function runsClient(command: readonly string[]): boolean {
   return CLIENT_SIGNS.some((sign) => sign.test(command.join(' '))) && !runsServer(command);
 }
 
-/** True if a command turns off both ways in which Redis and its forks save their keys. A file of settings may turn one on. */
+/**
+ * True if a command turns off both ways in which Redis and its forks save their keys, as `redis-server --save ''` does.
+ * The append-only file is off by default. If the command names a `.conf` file, which may turn it on, the command also
+ * needs `--appendonly no`.
+ */
 export function savesNothing(command: readonly string[]): boolean {
   const line = command.map((word) => word || "''").join(' ');
   const valuesOf = (option: string): string[] =>

@@ -111,8 +111,9 @@ export function copiesOf(volume: string, disk: Disk | undefined): ApiVolume[] {
 }
 
 /**
- * Returns the folders of a place's source on a node; undefined if only a container can mount its files. A volume that
- * exists keeps its options, whatever a service declares.
+ * Returns the node's folders that hold a place's volume or folder, such as /var/lib/docker/volumes/shop_data/_data. A
+ * template may have several, and a volume that the node lacks has none. Returns undefined if only a container can mount
+ * the files, as on NFS. For a volume that exists, its own options count, whatever a service declares.
  */
 export function rootsOf({ kind, source, device }: Place, disk: Disk): string[] | undefined {
   if (kind === 'folder') return [source];
@@ -121,7 +122,9 @@ export function rootsOf({ kind, source, device }: Place, disk: Disk): string[] |
   return roots.every((root) => root !== undefined) ? roots : undefined;
 }
 
-/** True if only a container can mount the files of a place, as on NFS. They may be there before the node has the volume. */
+/**
+ * True if only a container can mount the files of a place, as on NFS. They may be there before the node has the volume.
+ */
 export function isOutOfReach(place: Place, disk: Disk): boolean {
   const roots = rootsOf(place, disk);
   return !roots || (roots.length === 0 && place.isRemote === true);
@@ -133,6 +136,7 @@ export function pathsToInspect(place: Place, disk: Disk): string[] {
   return [...folders, ...markersOf(place, disk), ...halfSetUpMarkers(place, disk).map(({ path }) => path)];
 }
 
+/** If the volumes of a template differ, the first of these contents that any of them has counts. */
 const BY_WEIGHT: readonly Content[] = ['files', 'unknown', 'unchanged', 'empty', 'other'];
 
 /** Says what a node has in a place. A template stands for several volumes: then files in any of them count. */
@@ -143,7 +147,7 @@ export function contentOf(place: Place, disk: Disk | undefined): Content {
   return BY_WEIGHT.find((content) => contents.includes(content)) ?? 'missing';
 }
 
-/** True if the node has said all that it can say about a place. */
+/** True if the content of a place was read on this node, or can't be read because only a container can mount it. */
 export function isInspected(place: Place, disk: Disk | undefined): boolean {
   return disk !== undefined && (!rootsOf(place, disk) || contentOf(place, disk) !== 'unknown');
 }
@@ -161,8 +165,8 @@ export function canTakeFiles(place: Place, disk: Disk | undefined): boolean {
 }
 
 /**
- * Returns the file that marks a volume as the one with the data. It is beside the volume's files, so no container sees
- * it, and it is deleted with the volume. `CreatedAt` can't serve: it is the time of the last change of that folder.
+ * Returns the path of a volume's marker. It is beside the volume's files, so no container sees it, and it is deleted
+ * with the volume. A volume's `CreatedAt` can't identify it instead: that is the time of the last change of its folder.
  */
 export function markerOf({ Mountpoint }: ApiVolume): string {
   return posix.join(Mountpoint, '../pulumi-swarm.live');
@@ -183,17 +187,19 @@ export function markerOn(place: Place, disk: Disk | undefined): 'present' | 'abs
 
 const HALF_SET_UP = 'pulumi-swarm.half-set-up';
 
-/** A file on a node. */
+/** A file on a node that marks a place as half set up. */
 export interface Marker {
   path: string;
-  /** The folder that no link in `path` may leave. */
+  /** The folder that contains `path`. Symbolic links in `path` must not lead out of it. */
   root: string;
 }
 
 /**
- * Returns the files that mark a volume or folder whose set-up was cut short. They are among its files, so that whatever
- * removes or replaces those files ends the mark too.
- * 0.4.0 has also marked files that are out of reach, on the node's own disk.
+ * Returns the paths of the files that would mark a place as half set up, which means that a database's first start was
+ * cut short there. This is another marker than that of {@link markerOf}: it is among the place's files, so that
+ * whatever removes or replaces those files removes it too.
+ * If only a container can mount the files, the marker is in /var/lib of the node, where version 0.4.0 has written it
+ * too.
  */
 export function halfSetUpMarkers(place: Place, disk: Disk | undefined): Marker[] {
   if (!disk) return [];

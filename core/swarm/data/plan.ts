@@ -1,4 +1,6 @@
-/** Plans what a change of a stack means for its data: the mounts to add, the files to move, and the losses to refuse. */
+/**
+ * Plans what a change of a stack means for its data: the mounts to add, the files to move, and the losses to refuse.
+ */
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { type Carry, planCarries } from './carry';
 import { keepImageVolumes } from './image-volumes';
@@ -32,8 +34,9 @@ interface EndingService {
 }
 
 /**
- * For example, a release changes a service whose image has `VOLUME /data`, and whose compose file mounts nothing there.
- * The plan adds a kept mount at `/data`, and a carry of the running task's files to that mount.
+ * Plans a change before any task is replaced. For example, a release changes a service whose image has `VOLUME /data`,
+ * and whose compose file mounts nothing there. The plan adds a kept mount at `/data`, and a carry of the running task's
+ * files to that mount.
  */
 export function planData({ specs, touched, nodeId }: TaskChanges, inventory: Inventory): DataPlan {
   const before = runningSpecs(touched, inventory);
@@ -82,6 +85,7 @@ function addKeptMounts(
   });
 }
 
+/** Lists the data that one touched service would lose. @param after all services of the stack after the change */
 function lossesOf(
   name: string,
   after: readonly ServiceSpec[],

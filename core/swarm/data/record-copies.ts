@@ -1,4 +1,7 @@
-/** The copies of the records of data in the state. They take the place of records that the swarm has lost. */
+/**
+ * The swarm has a record of data for each stack, and Pulumi's state has a copy of it. This file finds the copies to use
+ * for records that the swarm has lost, and works out the policies of volumes that a record stores.
+ */
 import { dataVolumeKey } from '../../compose/mounted';
 import type { ServiceSpec } from '../../docker/types';
 import type { StackInputs } from '../../settings/values';
@@ -9,7 +12,9 @@ import type { DataRecord } from './record';
 import type { VolumePolicies } from './volumes/local';
 import { disposableOf, pinOf } from './volumes/marks';
 
-/** Returns the state's copy of a stack's record; undefined if the state has none. A call may have to decrypt the state. */
+/**
+ * Returns the state's copy of a stack's record; undefined if the state has none. A call may have to decrypt the state.
+ */
 export type RecordCopies = (stack: string) => DataRecord | undefined;
 
 /** Returns the copies of the records that running stacks need, and that are missing from the swarm. */
@@ -19,7 +24,7 @@ export function lostRecords(
   copyOf: RecordCopies,
 ): DataRecord[] {
   const withData = services.map(({ Spec }) => Spec).filter(mayHaveData);
-  const stacks = new Set(withData.flatMap((spec) => stackOf(spec) ?? []));
+  const stacks = new Set(withData.map((spec) => stackOf(spec)).filter((stack) => stack !== undefined));
   return [...stacks]
     .filter((stack) => !records.has(stack))
     .flatMap((stack) => copyOf(stack) ?? [])
@@ -31,12 +36,16 @@ function mayHaveData(spec: ServiceSpec): boolean {
   return pinOf(spec) !== undefined || mountedData({ spec }).some(({ source }) => !disposable.includes(source));
 }
 
-/** Returns the policies of volumes, in which an image's `VOLUME` that `mounts` calls `source` is disposable. */
+/**
+ * Returns the policy of each volume of a stack: the setting `volumes`, and the opt-outs in the setting `mounts`. For
+ * example, `mounts: { 'cache:/data': source }` says that each task of `cache` starts with the image's files at /data.
+ * The volume that would keep that path then gets the policy `disposable`.
+ */
 export function policiesOf({
   name,
   volumes,
   mounts = {},
 }: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>): VolumePolicies {
-  const sources = Object.keys(mounts).filter((path) => mounts[path] === 'source' && path.includes(':'));
-  return { ...volumes, ...Object.fromEntries(sources.map((path) => [`${name}_${dataVolumeKey(path)}`, 'disposable'])) };
+  const optOuts = Object.keys(mounts).filter((key) => mounts[key] === 'source' && key.includes(':'));
+  return { ...volumes, ...Object.fromEntries(optOuts.map((key) => [`${name}_${dataVolumeKey(key)}`, 'disposable'])) };
 }

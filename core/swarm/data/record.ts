@@ -1,6 +1,6 @@
 /**
- * The record of a stack's data. It is a config of the swarm, so that every command and checkout sees it. The state has a
- * copy, which outlives the swarm.
+ * The record of a stack's data. It is a config of the swarm, so that every command and checkout sees it. The state has
+ * a copy, which outlives the swarm.
  */
 import { randomUUID } from 'node:crypto';
 import type { ApiSwarmFile } from '../../docker/types';
@@ -21,21 +21,26 @@ export interface DataEntry extends Place {
   image: string;
   /** True if the image names the path, so that its program looks for the data there. */
   isOfImage?: true;
-  /** Empty if they are unknown. */
+  /** The nodes that have the data. Empty if they are unknown. */
   nodes: { id: string; name: string }[];
   /** True if the volume has got a marker on these nodes (places.ts). */
   isMarked?: true;
+  /** True if the place had files when the entry was written. */
   hadFiles?: true;
 }
 
 export interface DataRecord {
   stack: string;
-  /** As of the last deployment. A path that `mounts` calls `source` is here as a disposable volume. */
+  /**
+   * As of the last deployment. An image's `VOLUME` that the setting `mounts` gives up counts as a disposable volume.
+   */
   policies?: VolumePolicies;
   /** As of the last deployment. Only the stacks of applications have it. */
   backup?: StackBackup;
   entries: DataEntry[];
-  /** By node id, the digest of the note that the node has got (backup-notes.ts). Only in the swarm's copy. */
+  /**
+   * By node id, the digest of the node's list of volumes to back up (backup-notes.ts). The copy in the state lacks it.
+   */
   backupNotes?: Readonly<Record<string, string>>;
 }
 

@@ -16,12 +16,22 @@ import { sourceLine } from './volumes/advice';
 import { nodesNeeded, replicasOf } from './volumes/choose-nodes';
 import type { VolumePolicies } from './volumes/local';
 
-/** Returns undefined unless two servers of a database may get the same files: as replicas, or during an update. */
+/**
+ * Describes the risk that two servers of a database get the same files: as replicas, or during an update in the order
+ * start-first. Returns undefined if there is no such risk.
+ */
 export function describeSecondWriter(workload: Workload, policies: VolumePolicies | undefined): Cause | undefined {
   const { spec } = workload;
   const folders = databaseFolders(workload, policies);
   const replicas = replicasOf(spec);
-  const shared = folders.find((one) => !isTemplate(one) && replicas > (one.isRemote ? 1 : nodesNeeded(spec)));
+  const isSharedByReplicas = (folder: DataEntry): boolean => {
+    // With a template, each replica has a volume of its own.
+    if (isTemplate(folder)) return false;
+    // A network share is the same on all nodes. A local volume has one copy on each of the service's nodes.
+    const copies = folder.isRemote ? 1 : nodesNeeded(spec);
+    return replicas > copies;
+  };
+  const shared = folders.find(isSharedByReplicas);
   if (shared) {
     return {
       cause: `the ${replicas} replicas of ${spec.Name} share the database files in ${shared.path}, which fails on their lock, or damages them`,
@@ -44,7 +54,10 @@ function databaseFolders(workload: Workload, policies: VolumePolicies | undefine
   return mountedData(workload, policies).filter(({ path }) => isDatabaseAt(workload, path));
 }
 
-/** Returns undefined unless PostgreSQL has its rows in the container itself. */
+/**
+ * Describes the risk that PostgreSQL writes to the container's own file system, as `PGDATA` is in no mount and no
+ * `VOLUME`. Returns undefined if there is no such risk.
+ */
 export function describeUnmountedRows(workload: Workload, { record }: Inventory): Cause | undefined {
   const { spec } = workload;
   const folder = postgresFolder(workload);
@@ -58,9 +71,9 @@ export function describeUnmountedRows(workload: Workload, { record }: Inventory)
 }
 
 /**
- * Returns undefined unless a running RabbitMQ has its queues in a folder that is named after a host name, which its next
- * task won't have.
- * @param next the host name of the next task; undefined for the id of its container
+ * Describes the risk that a running RabbitMQ loses its queues: their folder is named after the host name, and its next
+ * task gets another host name. Returns undefined if there is no such risk, as with a host in `RABBITMQ_NODENAME`.
+ * @param next the host name of the next task; undefined if Docker will use the id of its container
  */
 export function describeChangingHostname(
   name: string,
@@ -97,8 +110,9 @@ function onlyContainerOf(name: string, inventory: Inventory): string | undefined
 }
 
 /**
- * Returns the image with the digest that a node has for it, if a service with data has only a tag. Swarm pulls a tag at
- * each start of a task.
+ * Returns the image with a fixed digest for a service with data that names only a tag, such as `postgres:latest`. Swarm
+ * pulls a tag at each start of a task, so a crash could upgrade the database. The digest is that of the image on a
+ * node. Returns undefined if the service needs no digest, or none is known.
  */
 export function imageToHold({ spec, image }: Workload): string | undefined {
   const tag = imageOf(spec);

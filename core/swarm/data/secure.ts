@@ -1,4 +1,8 @@
-/** Decides what a running service looks like once its files have left their unnamed volumes (operations/data/secure.ts). */
+/**
+ * Works out the result of securing a service: its spec with the new mounts and a pin, once its files have left their
+ * unnamed volumes. operations/data/secure.ts does the work. A release is planned before that, so the functions
+ * `…AfterSecuring` predict the swarm, the volumes and the disks that it will find.
+ */
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { isGlobal } from '../services/mode';
 import type { SwarmSnapshot } from '../snapshot';
@@ -18,21 +22,24 @@ export interface Securing extends Pinning {
   nodes: ApiNode[];
 }
 
+/**
+ * Returns the change of the service's spec, and the node labels for its pin. A pinned service keeps its nodes, any
+ * other is pinned to the nodes of its carries, and a global service gets no pin.
+ */
 export function planSecuring(service: ApiService, carries: readonly Carry[], inventory: Inventory): Securing {
   const { Spec } = service;
   const added = new Map(carries.map(({ mount }) => [mount.Target, mount]));
   const folders = carries.map(({ place }) => folderOf(place)).filter((folder) => folder !== undefined);
-  const mounted = (spec: ServiceSpec): ServiceSpec =>
-    withNodeStorage(withKeptMounts(spec, [...keptMounts(Spec), ...added.values()]), [
-      ...nodeStorageOf(Spec),
-      ...folders,
-    ]);
+  const withNewMounts = (spec: ServiceSpec): ServiceSpec => {
+    const mounted = withKeptMounts(spec, [...keptMounts(Spec), ...added.values()]);
+    return withNodeStorage(mounted, [...nodeStorageOf(Spec), ...folders]);
+  };
   const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ node }) => node))];
-  if (isGlobal(Spec.Mode)) return { nodes, labels: new Map(), change: mounted };
-  return { nodes, ...planPinning({ service, nodes }, mounted, inventory) };
+  if (isGlobal(Spec.Mode)) return { nodes, labels: new Map(), change: withNewMounts };
+  return { nodes, ...planPinning({ service, nodes }, withNewMounts, inventory) };
 }
 
-/** Returns the swarm as it is after the securing of a plan's services. A swarm in which that is done stays the same. */
+/** Returns the swarm as it will be once the plan's services are secured. If they already are, it stays the same. */
 export function swarmAfterSecuring(swarm: SwarmSnapshot, { ending }: DataPlan, inventory: Inventory): SwarmSnapshot {
   let { services, nodes } = swarm;
   for (const { service, carries } of ending) {
@@ -44,7 +51,7 @@ export function swarmAfterSecuring(swarm: SwarmSnapshot, { ending }: DataPlan, i
   return { tasks: swarm.tasks, services, nodes };
 }
 
-/** Adds the volumes that the securing of a plan's services creates. */
+/** Returns the volumes of each node, with those added that the plan's carries will create. */
 export function copiesAfterSecuring(copies: Copies, { ending }: DataPlan): Copies {
   const after = new Map(copies);
   for (const { node, place } of ending.flatMap(({ carries }) => carries)) {
@@ -58,26 +65,19 @@ export function copiesAfterSecuring(copies: Copies, { ending }: DataPlan): Copie
   return after;
 }
 
-/** Marks the folders that get files from the securing of a plan's services. */
-
+/** Returns the disks with the content `files` for each folder that the plan's carries will fill. */
 export function disksAfterSecuring(disks: Disks, { ending }: DataPlan): Disks {
   const after = new Map(disks);
-
   for (const { node, place } of ending.flatMap(({ carries }) => carries)) {
     const [disk, folder] = [after.get(node.ID), folderOf(place)];
-
     if (!disk || folder === undefined) continue;
-
     const paths = new Map(disk.paths).set(folder, { ...disk.paths.get(folder), content: 'files' });
-
     after.set(node.ID, { ...disk, paths });
   }
-
   return after;
 }
 
-/** Returns undefined for a plain volume. */
-
+/** Returns the node's folder behind a bind mount, or behind a volume with `o: bind`; undefined for other volumes. */
 function folderOf({ kind, source, device }: Place): string | undefined {
   return kind === 'folder' ? source : device;
 }

@@ -1,4 +1,8 @@
-/** Finds what succeeds a service that is renamed, or moves to another stack. */
+/**
+ * Helps to check that a service keeps its data when it is renamed, or moves to another stack. Its "successor" is the
+ * service under the new name. provider/resources/stack/data/renames.ts calls this with the outlines of the stacks
+ * before and after a deployment.
+ */
 import { normalImage } from '../../compose/image';
 import { dataVolumeKey } from '../../compose/mounted';
 import { STACK_LABEL } from '../../compose/objects';
@@ -12,12 +16,14 @@ import { isFolder } from './volumes/local';
 import { type MountOutline, type ServiceOutline, type StackOutline, type StackOutlines } from './volumes/outline';
 
 /**
- * Lets volumes/switches.ts compare data that is in no volume of a compose file. A removed service gets its recorded
- * folders and image volumes. A new service gets its folders; with the same image, also what it would have at the recorded
- * paths. Such mounts have an empty key.
+ * Adds mounts to the outlines for data that is in no volume of a compose file. volumes/switches.ts compares mounts to
+ * find a service that would start on another volume (a "switch"), and would otherwise overlook such data.
+ * - A removed service gets a mount for each folder and each image `VOLUME` in its record of data.
+ * - A new service gets a mount for each of its folders. If it has the image of a removed service, it also gets the
+ *   mounts that it would have at that service's recorded paths.
  *
- * For example, `cache` runs Redis without a mount, and is renamed to `redis`. Each gets a mount at /data here: `cache` the
- * volume in its record, and `redis` the new volume that a deployment would create. The two then make a switch.
+ * For example, `cache` runs Redis without a mount, and is renamed to `redis`. Each gets a mount at /data here: `cache`
+ * the volume in its record, and `redis` the new volume that a deployment would create. The two then make a switch.
  */
 export function withRecordedPlaces(
   before: StackOutlines,
@@ -56,7 +62,7 @@ function dataOfRemovedServices(
       const service = name.slice(stack.length + 1);
       const { image, mounts } = ownValue(ownValue(before, stack) ?? {}, service) ?? {};
       if (!mounts || hasService(after, stack, service)) continue;
-      // A subfolder is compared as a part of its volume or folder.
+      // A subfolder needs no mount of its own, as the whole volume or folder is compared.
       if (subpath !== undefined) continue;
       if (kind === 'folder' && isScratch(path)) continue;
       removed.push({ stack, service, image, path, source, isDeclared: mounts.some(({ target }) => target === path) });
@@ -65,7 +71,10 @@ function dataOfRemovedServices(
   return removed;
 }
 
-/** Lists a new service's folders, and what it would have at each path at which a removed service with its image had data. */
+/**
+ * Lists a new service's folders, and what it would have at each path at which a removed service with its image had
+ * data.
+ */
 function mountsOfNewService(
   stack: string,
   service: string,
@@ -84,7 +93,7 @@ function mountsOfNewService(
     const needsNoMount = nested.some(({ target, volume }) => target === path || volume === source);
     if (needsNoMount) continue;
     const above = nested.find(({ target }) => isWithin(path, target));
-    // A folder below the path may only hold settings.
+    // A bind mount below the path only counts if it is within the old folder. Any other may only hold settings.
     const below = nested.find(({ volume }) => !isFolder(volume) || isWithin(volume, source));
     const mount = above ?? below;
     if (mount) atOldPaths.push({ ...mount, target: path });
@@ -97,13 +106,14 @@ function hasService(stacks: StackOutlines, stack: string, service: string): bool
   return Object.hasOwn(ownValue(stacks, stack) ?? {}, service);
 }
 
+/** Returns a mount that is no volume of a compose file, and therefore has an empty key. */
 function undeclared(target: string, volume: string): MountOutline {
   return { target, volume, key: '', hasDevice: false };
 }
 
 function withMounts(
   stacks: StackOutlines,
-  more: (stack: string, service: string, outline: ServiceOutline) => MountOutline[],
+  mountsToAdd: (stack: string, service: string, outline: ServiceOutline) => MountOutline[],
 ): StackOutlines {
   return mapValues(
     stacks,
@@ -111,14 +121,15 @@ function withMounts(
       services &&
       mapValues(services, (outline, service) => ({
         ...outline,
-        mounts: outline.mounts?.concat(more(stack, service, outline)),
+        mounts: outline.mounts?.concat(mountsToAdd(stack, service, outline)),
       })),
   );
 }
 
 /**
- * Returns the services of a declared stack that mount the data of `entries`, with as much of their specs as decides on
- * that data. An image that is still to be built is empty.
+ * Returns a spec for each service of a declared stack that mounts a volume or folder of `entries`. The spec has only
+ * what decides where the service looks for its data: image, mounts, variables and replicas. An image that is still to
+ * be built is an empty text.
  */
 export function successorsIn(
   stack: string,
@@ -126,25 +137,25 @@ export function successorsIn(
   entries: readonly DataEntry[],
   snapshot: SwarmSnapshot,
 ): ServiceSpec[] {
-  return Object.entries(outline ?? {}).flatMap(([service, { data }]): ServiceSpec[] => {
+  const successors: ServiceSpec[] = [];
+  for (const [service, { data }] of Object.entries(outline ?? {})) {
     const inherited = entries.filter(({ source }) => data?.mounts.some(({ Source }) => Source === source));
-    if (!data || inherited.length === 0) return [];
+    if (!data || inherited.length === 0) continue;
     const { image, mounts: Mounts, postgresFolder, replicas = 1 } = data;
     const tag = image === undefined ? '' : normalImage(image);
     // Under the same tag, a deployment keeps the image that has written the data.
     const Image = inherited.find((entry) => entry.image.startsWith(`${tag}@`))?.image ?? tag;
-    // The variable may come from a file that the program hasn't read yet.
-    const former = inherited.flatMap(
+    // Without a declared PGDATA, the old service's variables count: PGDATA may come from a file that isn't read yet.
+    const oldVariables = inherited.flatMap(
       (entry) => serviceNamed(entry.service, snapshot)?.Spec.TaskTemplate.ContainerSpec?.Env ?? [],
     );
-    const Env = postgresFolder === undefined ? former : [`PGDATA=${postgresFolder}`];
-    return [
-      {
-        Name: `${stack}_${service}`,
-        Labels: { [STACK_LABEL]: stack },
-        Mode: { Replicated: { Replicas: replicas } },
-        TaskTemplate: { ContainerSpec: { Image, Mounts, Env } },
-      },
-    ];
-  });
+    const Env = postgresFolder === undefined ? oldVariables : [`PGDATA=${postgresFolder}`];
+    successors.push({
+      Name: `${stack}_${service}`,
+      Labels: { [STACK_LABEL]: stack },
+      Mode: { Replicated: { Replicas: replicas } },
+      TaskTemplate: { ContainerSpec: { Image, Mounts, Env } },
+    });
+  }
+  return successors;
 }

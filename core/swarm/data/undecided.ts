@@ -1,6 +1,8 @@
 /**
- * Finds the `VOLUME`s of images on which the user has to decide before a deployment. Keeping one is wrong for several
- * replicas, which would share its files, and for a new image whose own files it would hide.
+ * Finds the `VOLUME`s of images on which the user has to decide before a deployment. A release normally gives a
+ * `VOLUME` a kept mount. That may be wrong for several replicas, which would share its files, and for a new image,
+ * whose own files it would hide. The user decides in the stack's setting `mounts`: `data` keeps the files, and `source`
+ * starts each task with the files of the image.
  */
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import type { Cause } from '../cause';
@@ -22,15 +24,18 @@ export interface InheritedVolume {
 
 /** Lists the kept `VOLUME`s that would hide the files of a new image, if that has any there. */
 export function inheritedVolumes({ specs, ending }: DataPlan): InheritedVolume[] {
-  return ending.flatMap(({ service: running, carries }) => {
+  const inherited: InheritedVolume[] = [];
+  for (const { service: running, carries } of ending) {
     const next = specs.find(({ Name }) => Name === running.Spec.Name);
-    if (!next || imageOf(next) === imageOf(running.Spec)) return [];
+    if (!next || imageOf(next) === imageOf(running.Spec)) continue;
     const filled = [...keptMounts(running.Spec), ...carries.map(({ mount }) => mount)].map(({ Source }) => Source);
-    // Below a volume or folder of the compose file, the user has chosen to hide the image's files.
-    return keptMounts(next)
-      .filter(({ Source, Target }) => Source === ownVolume(next, Target) && filled.includes(Source))
-      .map(({ Target: path }) => ({ running, next, path }));
-  });
+    for (const { Source, Target: path } of keptMounts(next)) {
+      // A kept subfolder of a declared mount doesn't count: with that mount, the user has chosen to hide the files.
+      const isSeparateVolume = Source === ownVolume(next, path);
+      if (isSeparateVolume && filled.includes(Source)) inherited.push({ running, next, path });
+    }
+  }
+  return inherited;
 }
 
 export function describeHiddenFiles({ next, path }: InheritedVolume, stack: string): Cause {
@@ -58,7 +63,10 @@ export function describeUnsharedFiles(next: ServiceSpec, inventory: Inventory): 
     });
 }
 
-/** Ended tasks don't count: a cache such as Redis writes a file whenever it stops. */
+/**
+ * True if a service has files at a path: in the volume of its kept mount, or else in the unnamed volume of a running
+ * task. Ended tasks don't count, as a cache such as Redis writes a file whenever it stops.
+ */
 function hasFilesAt(path: string, service: ApiService, inventory: Inventory): boolean {
   const isKept = keptMounts(service.Spec).some(({ Target }) => Target === path);
   return homesOf(service, inventory).some((node) => {

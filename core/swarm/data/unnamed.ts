@@ -21,24 +21,35 @@ export interface UnnamedVolume extends Place {
   path: string;
   /** On the node. */
   folder: string;
-  /** A file that Docker writes after it has filled the volume from the image, and before the container starts. */
+  /**
+   * A file that Docker writes after it has filled the volume from the image, and before the container starts. So any
+   * newer file in the volume was written by the container.
+   */
   startFile: string;
 }
 
-/** Lists the unnamed volumes of tasks, the newest first, without those for temporary files. */
+/**
+ * Lists the unnamed volumes of a node's tasks, without those for temporary files. Running containers come first, and
+ * then the newest.
+ */
 export function unnamedOn({ containers, volumes }: Omit<Disk, 'paths'>): UnnamedVolume[] {
   const folders = new Map(volumes.map(({ Name, Mountpoint }) => [Name, Mountpoint]));
-  return containers
+  const startedContainers = containers
     .filter(({ State }) => State !== 'created')
-    .sort((one, other) => Number(isUp(other)) - Number(isUp(one)) || other.Created - one.Created)
-    .flatMap((container) =>
-      (container.Mounts ?? []).flatMap(({ Name: source = '', Destination: path }): UnnamedVolume[] => {
-        const [service, folder] = [container.Labels?.[SERVICE_LABEL], folders.get(source)];
-        if (service === undefined || folder === undefined || !isUnnamed(source) || isScratch(path)) return [];
-        const startFile = posix.join(folder, '../../../containers', container.Id, 'hostname');
-        return [{ kind: 'unnamed', source, container, service, path, folder, startFile }];
-      }),
-    );
+    .sort((one, other) => Number(isUp(other)) - Number(isUp(one)) || other.Created - one.Created);
+  const unnamed: UnnamedVolume[] = [];
+  for (const container of startedContainers) {
+    const service = container.Labels?.[SERVICE_LABEL];
+    if (service === undefined) continue;
+    for (const { Name: source = '', Destination: path } of container.Mounts ?? []) {
+      const folder = folders.get(source);
+      if (folder === undefined || !isUnnamed(source) || isScratch(path)) continue;
+      // The folder is <Docker's root>/volumes/<name>/_data.
+      const startFile = posix.join(folder, '../../../containers', container.Id, 'hostname');
+      unnamed.push({ kind: 'unnamed', source, container, service, path, folder, startFile });
+    }
+  }
+  return unnamed;
 }
 
 export function isUp({ State }: ApiListedContainer): boolean {

@@ -1,4 +1,7 @@
-/** Finds the services that notice when the service of a volume is paused, or gets older data. */
+/**
+ * Finds the services that depend on a service with data, such as the clients of a database. They notice when a backup
+ * pauses that service, or a restore gives it older data.
+ */
 import { type StackModel } from '../../../compose/model';
 import { type Healthcheck } from '../../../docker/machine-types';
 import { type ServiceSpec } from '../../../docker/types';
@@ -14,43 +17,52 @@ interface Stack {
   model?: StackModel;
 }
 
-/** Lists the services that use one of `used`, also through others: by `depends_on`, or by its host name in their settings. */
+/**
+ * Lists the services that use one of `used`, also through others: by `depends_on`, or by its host name in their
+ * settings.
+ */
 export function dependentsOf(
   used: readonly ServiceSpec[],
   specs: readonly ServiceSpec[],
   stacks: readonly Stack[],
 ): ServiceSpec[] {
-  const found = new Set(used);
-  // The proxies name every service with a site, and work without them.
+  const reached = new Set(used);
+  // Leaves out the HTTPS proxies: their settings name every service with a site, but they work without those services.
   const candidates = specs.filter((spec) => !isAnyJob(spec) && !isHttpsStack(stackOf(spec)));
-  for (const needed of found) for (const spec of candidates) if (uses(spec, needed, stacks)) found.add(spec);
-  return [...found].filter((spec) => !used.includes(spec));
+  // The loop also visits the services that it adds.
+  for (const needed of reached) for (const spec of candidates) if (uses(spec, needed, stacks)) reached.add(spec);
+  return [...reached].filter((spec) => !used.includes(spec));
 }
 
 /**
- * Lists the services that have to work after the restore of a volume: its own, their dependents, and the running services
- * beside them, which may have the host name in a file.
+ * Names the services that have to work after the restore of a volume: the services that mount it, their dependents, and
+ * their running neighbours. A neighbour is in the same stack and network, so it may be a client that has the host name
+ * in a file.
  */
 export function servicesAround(volume: string, { services, tasks }: SwarmSnapshot, stacks: readonly Stack[]): string[] {
   const specs = services.map(({ Spec }) => Spec);
   const users = specs.filter((spec) => mounts(spec, volume));
-  const beside = services
+  const isNeighbour = (spec: ServiceSpec): boolean =>
+    users.some((user) => stackOf(user) === stackOf(spec) && hostNames(user, spec).length > 0);
+  const neighbours = services
     .filter(({ ID }) => tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running'))
     .map(({ Spec }) => Spec)
-    .filter(
-      (spec) =>
-        !isAnyJob(spec) && users.some((user) => stackOf(user) === stackOf(spec) && hostNames(user, spec).length > 0),
-    );
-  return [...new Set([...users, ...dependentsOf(users, specs, stacks), ...beside])].map(({ Name }) => Name);
+    .filter((spec) => !isAnyJob(spec) && isNeighbour(spec));
+  return [...new Set([...users, ...dependentsOf(users, specs, stacks), ...neighbours])].map(({ Name }) => Name);
 }
 
-/** What `depends_on` declares counts before a name in the settings: a database is often named after its client. */
+/**
+ * True if `spec` depends on `needed`. A `depends_on` in either direction decides. Only without one does a host name in
+ * the settings count, as it can mislead: a database's settings often have the name of its client, as in
+ * `POSTGRES_DB=web`.
+ */
 function uses(spec: ServiceSpec, needed: ServiceSpec, stacks: readonly Stack[]): boolean {
   if (isDeclaredOn(spec, needed, stacks)) return true;
   if (isDeclaredOn(needed, spec, stacks)) return false;
   return namesHost(spec, needed);
 }
 
+/** True if `spec` lists `needed` under `depends_on`. */
 function isDeclaredOn(spec: ServiceSpec, needed: ServiceSpec, stacks: readonly Stack[]): boolean {
   const { name = '', model } = stacks.find((stack) => stack.name === stackOf(spec)) ?? {};
   const needs = model?.services[spec.Name.slice(name.length + 1)]?.depends_on ?? {};
@@ -72,8 +84,10 @@ function hostNames(server: ServiceSpec, client: ServiceSpec): string[] {
 }
 
 /**
- * Returns undefined if a health check outlasts a pause of what it asks.
- * @returns `seconds`: the shortest pause that makes it fail. `retries`: how many it needs
+ * Works out whether a client's health check fails while a backup pauses the database that the check asks. Returns
+ * undefined if the check outlasts the pause.
+ * @returns `seconds`: the shortest pause that makes the check fail. `retries`: the setting with which it would outlast
+ * the pause
  */
 export function failureInPause(
   check: Healthcheck | undefined,
@@ -82,6 +96,6 @@ export function failureInPause(
   if ((check?.Test?.[0] ?? 'NONE') === 'NONE') return undefined;
   const { interval, timeout, retries } = timesOf(check);
   const seconds = retries * timeout + (retries - 1) * interval;
-  // That many are also enough for a check that gives up before its timeout.
+  // The suggested retries count only the intervals, so they are also enough for a check that fails before its timeout.
   return seconds > pauseSeconds ? undefined : { seconds, retries: Math.floor(pauseSeconds / interval) + 2 };
 }

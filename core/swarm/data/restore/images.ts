@@ -1,4 +1,7 @@
-/** Decides which image a service gets on restored data. Its tag may stand for the next major version by now. */
+/**
+ * Decides which image a service gets when a whole environment is restored from backups. The service should get the
+ * image that wrote the data, as its tag may stand for the next major version by now.
+ */
 import { createHash } from 'node:crypto';
 import { hasName, withDigest } from '../../../compose/image';
 import { originOf } from '../../../docker/build/promoted-name';
@@ -7,7 +10,7 @@ import { type Cause } from '../../cause';
 import { isWithin } from '../paths';
 import { type RestoredBackup } from './restored';
 
-/** A service as its compose file declares it. */
+/** A service that writes to volumes or folders, as its compose file declares it. */
 export interface DeclaredWriter {
   /** Its name in the swarm. */
   name: string;
@@ -35,7 +38,7 @@ export function digestKey(service: string, image: string): string {
 
 /** Lists the restored backups that a service writes to, the newest first. */
 export function backupsOf({ name, storage }: DeclaredWriter, restored: readonly RestoredBackup[]): RestoredBackup[] {
-  const folders = storage.flatMap((place) => /^bind (.*)/.exec(place)?.[1] ?? []);
+  const folders = storage.map((mount) => /^bind (.*)/.exec(mount)?.[1]).filter((folder) => folder !== undefined);
   const isMounted = (backup: RestoredBackup): boolean =>
     storage.includes(`volume ${backup.name}`) || folders.some((folder) => isWithin(folder, backup.name));
   return restored
@@ -46,7 +49,7 @@ export function backupsOf({ name, storage }: DeclaredWriter, restored: readonly 
 
 /**
  * Returns the image with which a service, under this or another name, wrote its backups; undefined if that is unknown.
- * @param digests of the lost swarm, by {@link digestKey}
+ * @param digests the digests that the services had in the lost swarm, by {@link digestKey}; used if no backup says
  */
 export function formerImage(
   { name, image }: DeclaredWriter,
@@ -62,8 +65,8 @@ export function formerImage(
 }
 
 /**
- * A service gets the very image that wrote its backup. For example, `postgres:latest` was version 17 then, and is 18 now:
- * the service gets the digest of 17, as 18 can't read the data.
+ * A service gets the very image that wrote its backup. For example, `postgres:latest` was version 17 then, and is 18
+ * now: the service gets the digest of 17, as 18 can't read the data.
  * @param former the image that wrote its backup; undefined if that is unknown
  * @param failure why the former image can't be pulled; undefined if it can
  */
@@ -95,7 +98,10 @@ function forSameTag({ name }: DeclaredWriter, former: string, failure: string | 
   return { refusal: { cause, fix } };
 }
 
-/** A database isn't upgraded in a restore while its former image is available: a new swarm can't judge that upgrade. */
+/**
+ * The compose file names another tag than the one that wrote the backup. That is refused for a database whose former
+ * image is still available, as a new swarm can't judge the upgrade. In all other cases it gets a warning.
+ */
 function forOtherTag(
   { name, image, isDatabase }: DeclaredWriter,
   former: string,

@@ -22,7 +22,13 @@ export interface StoredEnvironment {
   hasDockerDisk: boolean;
 }
 
-/** What a machine shows today. `no manager`: it answers, and manages no swarm. `unknown` includes a manager of any swarm. */
+/**
+ * What a machine shows when it is contacted.
+ * - `other key`: it has another SSH host key than the known one.
+ * - `no manager`: it answers, and manages no swarm. `data` lists its volumes, and the environment's folders that have
+ *   files there.
+ * - `unknown`: anything else, including a manager of any swarm.
+ */
 export type MachineProbe = { name: string } & (
   | { kind: 'unreachable' | 'unknown' }
   | { kind: 'other key'; cause: string; hostKey: string }
@@ -30,12 +36,16 @@ export type MachineProbe = { name: string } & (
 );
 
 export interface SwarmLoss {
-  /** `everything`: the swarm with all its data. `swarm`: there was no data, or some may be left. */
+  /**
+   * - `everything`: the swarm is lost with all its data.
+   * - `swarm`: the swarm is lost, but it had no data, or some data may be left.
+   * - `other key`, `unreachable`: all managers show this, so the swarm may be lost.
+   */
   kind: 'everything' | 'swarm' | 'other key' | 'unreachable';
   message: string;
 }
 
-/** @param resources whose secrets may be encrypted */
+/** Reads from the state which data and backups an environment had. @param resources their secrets may be encrypted */
 export function storedEnvironmentIn(agreements: Agreements, resources: readonly StoredResource[]): StoredEnvironment {
   const inputsOf = (type: string): PropertyMap[] =>
     resources.filter((one) => one.type === `swarm:index:${type}`).map(({ inputs }) => ({ ...inputs }));
@@ -46,16 +56,16 @@ export function storedEnvironmentIn(agreements: Agreements, resources: readonly 
     const services = Object.values(outlineOf(inputs.name as string, stackEncoding.decode(inputs).model) ?? {});
     for (const { volume, hasDevice } of services.flatMap(({ mounts = [] }) => mounts))
       if (hasDevice) remote.add(volume);
-    // Without a backup of them, the proxies get new certificates.
+    // The volumes of the HTTPS proxies don't count as data, as the proxies can get new certificates.
     if (inputs.name === HTTPS_STACK) continue;
     const policies = inputs.volumes as VolumePolicies | undefined;
     for (const { Source, ReadOnly } of services.flatMap(({ data }) => data?.mounts ?? []))
       if (!ReadOnly && policyOf(Source, policies) !== 'disposable') mounted.push(Source);
   }
-  // A listed volume exists only once a stack has been deployed.
+  // The volumes that the backup's settings list only count once a stack is deployed, as they don't exist before.
   const listed = stacks.length > 0 ? backups.flatMap(listedInBackup) : [];
   const all = [...new Set([...mounted, ...listed])].filter((name) => !remote.has(name) && !name.includes('{{')).sort();
-  // A folder proves less, as a new system may have files there too.
+  // Folders only count if there are no volumes, as a reinstalled system may have files in the same folder.
   const volumes = all.filter((name) => !isFolder(name));
   return {
     environment: agreements.environment,
@@ -72,7 +82,10 @@ function listedInBackup({ volumes, folders }: PropertyMap): string[] {
   return readable.flatMap((items) => Object.keys(items as object));
 }
 
-/** Returns undefined if the swarm may still have a manager that can be asked. */
+/**
+ * Judges from the probes whether the swarm is lost, which needs the same result from all managers. Returns undefined if
+ * the swarm may still have a manager that can be asked.
+ */
 export function judgeLoss(
   managers: readonly MachineProbe[],
   workers: readonly MachineProbe[],
@@ -85,6 +98,7 @@ export function judgeLoss(
   if (areAll('unreachable')) return { kind: 'unreachable', message: ifLostForGood(stored) };
   if (areAll('other key')) return { kind: 'other key', message: otherKeysText(managers, stored) };
   if (!areAll('no manager')) return undefined;
+  // A volume or folder is only missing if every machine has answered, and lacks it.
   const missing = data.filter((name) =>
     [...managers, ...workers].every((one) => one.kind === 'no manager' && !one.data.includes(name)),
   );
@@ -131,7 +145,10 @@ function wayBack({ environment, agreements, hasBackups }: StoredEnvironment): st
     : `${environment} has no backups; to start empty: ${emptyStartCommand(agreements)}`;
 }
 
-/** Unlike `up`, `restore` takes the lost machines out of the state. */
+/**
+ * Returns the command that starts a lost environment again without its data. It is `restore` and not `up`, as only
+ * `restore` takes the lost machines out of the state.
+ */
 export function emptyStartCommand(agreements: Agreements): string {
   return agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', commandLine('restore', agreements.environment));
 }
