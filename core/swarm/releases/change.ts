@@ -1,4 +1,4 @@
-/** Decides how to change a service to a new spec. */
+/** Decides whether a running service has to change to match a wanted spec, and which spec is sent to swarm for that. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { withoutMarks } from '../data/volumes/marks';
 import { withReportOf } from '../schedules/marks';
@@ -30,7 +30,8 @@ export function changeOf(
   // service.
   if (running.UpdateStatus?.State.endsWith('paused')) return 'update';
   if (forceUpdateOf(running) < forced) return 'update';
-  // An update runs a job again, so a job gets its pin and the default restart policy with its next change.
+  // A job isn't updated only for its pin or the default restart policy, as each update runs it again. It gets both with
+  // its next other change.
   const printOf = (spec: ServiceSpec): Fingerprint =>
     fingerprintService(isJob(spec.Mode) ? runningOnce(withoutMarks(spec)) : spec, networkNames);
   return isSame(printOf(running.Spec), printOf(wanted)) ? 'keep' : 'update';
@@ -38,9 +39,10 @@ export function changeOf(
 
 /**
  * Returns the spec to update a service with. Swarm replaces tasks if their spec is written differently, for example
- * with mounts in another order, even if it means the same (swarmkit orchestrator.IsTaskDirty). So unchanged parts are
- * sent in the service's current form, and ForceUpdate never decreases.
+ * with mounts in another order, even if it means the same (swarmkit orchestrator.IsTaskDirty). So an unchanged task
+ * template, placement or endpoint is sent in the service's current form, and ForceUpdate never decreases.
  * @param networkNames the name of each network by its id
+ * @param forced minimum value of ForceUpdate
  */
 export function updateFor(
   running: ApiService,
@@ -50,13 +52,14 @@ export function updateFor(
 ): ServiceSpec {
   const { Spec: now } = running;
   const before = fingerprintService(now, networkNames);
-  const meansSame = (part: Partial<ServiceSpec>): boolean =>
-    isSame(before, fingerprintService({ ...now, ...part }, networkNames));
+  const meansSame = (fields: Partial<ServiceSpec>): boolean =>
+    isSame(before, fingerprintService({ ...now, ...fields }, networkNames));
   const { Placement, ...task } = wanted.TaskTemplate;
   // If only the placement changes, tasks keep running on nodes that still match it.
   const isSameTask = meansSame({ TaskTemplate: { ...task, Placement: now.TaskTemplate.Placement } });
   const isSamePlacement = meansSame({ TaskTemplate: { ...now.TaskTemplate, Placement } });
-  // A forced restart or the repetition of a failed job starts new tasks anyway, so they get what fingerprints leave out.
+  // A forced restart and the repetition of a failed job send the wanted task template even if it means the same. They
+  // start new tasks anyway, and those then get the settings that fingerprints leave out, such as the log limit.
   const isRestart = forced > forceUpdateOf(running) || isStoppedJob(now);
   return {
     ...withReportOf(now, wanted),

@@ -1,6 +1,7 @@
 /**
- * Finds the image with which a volume or folder was last written, for a service that is new or is created again. A newer image
- * under the same tag could change the data for good, as when a renamed database starts with the next major version.
+ * Finds the image with which a volume or folder was last written, for a service that is new or is created again. A
+ * newer image under the same tag could change the data for good, as when a renamed database starts with the next major
+ * version.
  */
 import { randomUUID } from 'node:crypto';
 import { hasName } from '../../compose/image';
@@ -9,7 +10,10 @@ import type { RecordConfig } from '../record-configs';
 import { imageOf, storageOf } from '../specs';
 import { currentRelease, historiesAmong } from './history';
 
-/** Label of the config in which a removed stack leaves its images to its successor; its value is the version of the format. */
+/**
+ * Label of a "handover": a config in which a removed stack records its images for the stack that gets its volumes. The
+ * label's value is the version of the format.
+ */
 export const HANDOVER_LABEL = 'pulumi-swarm.data-images';
 const FORMAT = '1';
 
@@ -38,9 +42,14 @@ export function dataImagesAmong(services: readonly ServiceSpec[], configs: reado
   ];
 }
 
-/** Returns undefined if no image with this tag is known to have written to one of the volumes or folders. */
+/**
+ * Returns the image, with its digest, that has last written to one of these volumes or folders under this tag. Returns
+ * undefined if none is known.
+ * @param known the result of {@link dataImagesAmong}
+ */
 export function lastImageOn(storage: readonly string[], tag: string, known: readonly DataImage[]): string | undefined {
-  return known.find((one) => hasName(one.image, tag) && one.storage.some((place) => storage.includes(place)))?.image;
+  const hasWrittenThere = (candidate: DataImage): boolean => candidate.storage.some((name) => storage.includes(name));
+  return known.find((candidate) => hasName(candidate.image, tag) && hasWrittenThere(candidate))?.image;
 }
 
 export function handoverConfig(images: readonly DataImage[]): RecordConfig {
@@ -51,7 +60,7 @@ export function handoverConfig(images: readonly DataImage[]): RecordConfig {
   };
 }
 
-/** Returns nothing for another config, and for a later format. */
+/** Lists the images in a handover. The list is empty for any other config, and for a later format. */
 export function handedOverIn({ Spec: { Labels, Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): DataImage[] {
   return Labels?.[HANDOVER_LABEL] === FORMAT ? (JSON.parse(Buffer.from(Data, 'base64').toString()) as DataImage[]) : [];
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the logins that a change gives a database. The images of PostgreSQL, MariaDB and MySQL only create them on an empty
- * volume, so an existing database ignores the change, while its clients follow it.
+ * Finds the logins that differ between two versions of a database's service, such as a new `POSTGRES_PASSWORD`. The
+ * images of PostgreSQL, MariaDB and MySQL only create logins on an empty volume. So an existing database keeps the old
+ * password, while its clients use the new one.
  */
 import { posix } from 'node:path';
 
@@ -13,17 +14,21 @@ export interface LoginSettings {
   files: ReadonlyMap<string, string>;
 }
 
-/** Where an image finds a value. */
+/**
+ * A user's name or a password, as a service passes it to its image: in a variable, or in a file that a variable names.
+ */
 export interface Setting {
   /** Such as `POSTGRES_PASSWORD` or `POSTGRES_PASSWORD_FILE`. */
   variable: string;
-  /** The value of the variable; for a file, its text in {@link LoginSettings.files}, which a bind mount lacks. */
+  /**
+   * The value of the variable. For a file, its text in {@link LoginSettings.files}; undefined if it is a bind mount.
+   */
   value: string | undefined;
   isFile: boolean;
 }
 
 interface Login {
-  /** A text for a user that no variable names. */
+  /** A plain string is the image's default user, such as `postgres` or `root`. */
   user: Setting | string;
   password: Setting;
 }
@@ -66,7 +71,9 @@ export function changesUser({ before, after }: ChangedLogin): boolean {
   return nameIn(before) !== nameIn(after);
 }
 
-/** Returns `POSTGRES_PASSWORD`, or `user for POSTGRES_PASSWORD`. Has no values, as the user's name may be secret too. */
+/**
+ * Returns `POSTGRES_PASSWORD`, or `user for POSTGRES_PASSWORD`. Has no values, as the user's name may be secret too.
+ */
 export function describeChange(login: ChangedLogin): string {
   const { variable, isFile } = login.after.password;
   if (changesUser(login)) return `user for ${variable}`;

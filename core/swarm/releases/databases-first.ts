@@ -7,8 +7,9 @@ import { isAnyJob } from '../services/mode';
 import { serviceNamed } from '../snapshot';
 
 /**
- * Splits a wave, so that its running databases are back before their clients start. Many clients exit without their
- * database: docker compose starts them again, but swarm fails the update.
+ * Splits a wave in two if it replaces both a running database and a service that names it as a host: first the
+ * databases, then all other services. Many clients exit without their database: docker compose starts them again, but
+ * swarm fails the update.
  * @param touched the services whose tasks are started or replaced
  */
 export function databasesFirst(
@@ -21,11 +22,11 @@ export function databasesFirst(
   const isDatabase = (spec: ServiceSpec): boolean =>
     !isAnyJob(spec) && dataOf(spec.Name, inventory).some(({ path }) => isDatabaseAt(workloadOf(spec, inventory), path));
   const databases = specs.filter((spec) => !added.includes(spec) && isDatabase(spec));
-  const others = specs.filter((spec) => !databases.includes(spec));
-  const hasClient = databases.some((database) => others.some((spec) => namesHost(spec, database)));
-  // A member of a cluster may not become healthy without a new member.
-  const needsAdded = databases.some((database) => added.some((spec) => namesHost(database, spec)));
-  if (!hasClient || needsAdded) return [wave];
+  const possibleClients = specs.filter((spec) => !databases.includes(spec));
+  const hasClient = databases.some((database) => possibleClients.some((spec) => namesHost(spec, database)));
+  // The wave stays whole if a database names a new service: a member of a cluster may not become healthy without it.
+  const needsNewService = databases.some((database) => added.some((spec) => namesHost(database, spec)));
+  if (!hasClient || needsNewService) return [wave];
   const first = databases.map(({ Name }) => Name);
   return [first, wave.filter((name) => !first.includes(name))];
 }

@@ -1,7 +1,10 @@
 /**
- * Describes each part of a service's API spec under its key in a compose file. The descriptions are stored in Pulumi
- * states and compared with later ones: changing their text would show a difference for every service.
- * A new part needs a new format of the state, whose upgrade calls `withComposeKeys`.
+ * Describes each field of a service's API spec under its key in a compose file, for fingerprints (fingerprint.ts). For
+ * example, `StopGracePeriod: 30000000000` becomes `stop_grace_period: '30s'`.
+ *
+ * The descriptions are stored in Pulumi states and compared with later ones: changing their text would show a
+ * difference for every service. A new entry in {@link PARTS} needs a new format of the state, whose upgrade calls
+ * `withComposeKeys`.
  */
 import { formatDuration } from '../../compose/units';
 import { NANOSECONDS_PER_SECOND, type ApiMount, type ApiPort } from '../../docker/types';
@@ -14,7 +17,7 @@ export type Description = string | readonly string[] | { readonly [key: string]:
  * Path in the API's spec, path in a compose file, and a function that describes the value, or returns undefined for a
  * default.
  */
-export type SpecPart = readonly [from: string, to: string, describe: (value: unknown) => Description | undefined];
+export type SpecField = readonly [from: string, to: string, describe: (value: unknown) => Description | undefined];
 
 /** Swarm's defaults. Source: swarmkit api/defaults/service.go. */
 const DEFAULT = {
@@ -29,8 +32,8 @@ const DEFAULT = {
 
 const CONTAINER = 'TaskTemplate.ContainerSpec';
 
-/** All parts except the mode and the networks. Lists are sorted unless their order matters. */
-export const PARTS: readonly SpecPart[] = [
+/** All fields except the mode and the networks. Lists are sorted unless their order matters. */
+export const PARTS: readonly SpecField[] = [
   ['Labels', 'deploy.labels', record],
   [`${CONTAINER}.Image`, 'image', text],
   [`${CONTAINER}.Labels`, 'labels', record],
@@ -61,7 +64,7 @@ export const PARTS: readonly SpecPart[] = [
   [`${CONTAINER}.Privileges.NoNewPrivileges`, 'security_opt.no_new_privileges', text],
   [`${CONTAINER}.Privileges.Seccomp.Mode`, 'security_opt.seccomp', text],
   [`${CONTAINER}.Privileges.AppArmor.Mode`, 'security_opt.apparmor', text],
-  ...['Disable', 'User', 'Role', 'Type', 'Level'].map((field): SpecPart => [
+  ...['Disable', 'User', 'Role', 'Type', 'Level'].map((field): SpecField => [
     `${CONTAINER}.Privileges.SELinuxContext.${field}`,
     `security_opt.label.${field.toLowerCase()}`,
     text,
@@ -75,7 +78,7 @@ export const PARTS: readonly SpecPart[] = [
   [`${CONTAINER}.CapabilityDrop`, 'cap_drop', set],
   ['TaskTemplate.LogDriver.Name', 'logging.driver', text],
   ['TaskTemplate.LogDriver.Options', 'logging.options', record],
-  ...(['Limits', 'Reservations'] as const).flatMap((kind): SpecPart[] => [
+  ...(['Limits', 'Reservations'] as const).flatMap((kind): SpecField[] => [
     [`TaskTemplate.Resources.${kind}.NanoCPUs`, `deploy.resources.${kind.toLowerCase()}.cpus`, cpus],
     [`TaskTemplate.Resources.${kind}.MemoryBytes`, `deploy.resources.${kind.toLowerCase()}.memory`, text],
     [`TaskTemplate.Resources.${kind}.Pids`, `deploy.resources.${kind.toLowerCase()}.pids`, text],
@@ -99,7 +102,7 @@ export const PARTS: readonly SpecPart[] = [
   ['EndpointSpec.Ports', 'ports', (ports) => set((ports as ApiPort[] | null)?.map(describePort))],
 ];
 
-function update(from: string, to: string): SpecPart[] {
+function update(from: string, to: string): SpecField[] {
   return [
     // Zero has a meaning: all tasks at once.
     [`${from}.Parallelism`, `${to}.parallelism`, unless(DEFAULT.parallelism, number)],
@@ -122,6 +125,7 @@ function number(value: unknown): string | undefined {
   return typeof value === 'number' ? String(value) : undefined;
 }
 
+/** Wraps a describing function, so that it returns undefined for swarm's default. */
 function unless(defaultText: string, describe: (value: unknown) => string | undefined) {
   return (value: unknown): string | undefined => {
     const description = describe(value);

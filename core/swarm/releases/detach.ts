@@ -1,7 +1,7 @@
 /**
- * Detaches a service while its networks are replaced: it loses its tasks, networks and ports. A label records the earlier
- * settings, so that any later run can reattach the service. Unlike a removal, this keeps the image digest, registry
- * login and pins.
+ * Detaches a service while its networks are replaced: it loses its tasks, networks and ports. A label records the
+ * earlier settings, so that any later run can reattach the service. Unlike a removal, this keeps the image digest,
+ * registry login and pins.
  */
 import type { ServiceSpec } from '../../docker/types';
 import { withPlacement } from '../data/volumes/marks';
@@ -34,13 +34,15 @@ export function detached(spec: ServiceSpec, networkNames: NamesById): ServiceSpe
 }
 
 /**
- * The first half of {@link detached}: returns the spec without tasks. If the same update also took the ports, swarm would
- * forget the tasks while their containers still run (seen with Docker 26), and nothing could wait for their end.
+ * The first of the two updates that detach a service: returns the spec without tasks. If the same update also took the
+ * ports, swarm would forget the tasks while their containers still run (seen with Docker 26), and nothing could wait
+ * for their end.
  */
 export function paused(spec: ServiceSpec, networkNames: NamesById): ServiceSpec {
   if (isDetached(spec)) return spec;
   const { Networks, Placement } = spec.TaskTemplate;
-  // A constraint would stop replicas one by one, as an update. Scaling a scheduled job would lose the logs of its runs.
+  // A replicated service is scaled to 0, as a constraint would stop its replicas one by one. Any other service gets a
+  // constraint that no node meets. So does a scheduled job, as scaling would lose the logs of its runs.
   const replicas = isScheduled(spec) ? undefined : spec.Mode.Replicated?.Replicas;
   const before: BeforeDetach = {
     replicas,

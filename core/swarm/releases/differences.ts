@@ -1,4 +1,4 @@
-/** Compares a running service with its release. */
+/** Compares a running service with its release, so that `status` can report the settings that were changed by hand. */
 import type { ServiceSpec } from '../../docker/types';
 import { withoutInterimPorts } from '../../https/interim';
 import { hasLostPin, withoutMarks, withPlacement } from '../data/volumes/marks';
@@ -30,7 +30,10 @@ export function releasedFromSpec(
   return { print: printOf(spec, networkNames), mayDiffer: isRolledBack ? KEPT_BY_ROLLBACK : [], networkNames };
 }
 
-/** For a swarm that has lost its releases. @param deployed the fingerprint that the state has, in any of its formats */
+/**
+ * Takes the released service from Pulumi's state, for a swarm that has lost its history of releases.
+ * @param deployed the fingerprint that the state has, in any of its formats
+ */
 export function releasedFromState(deployed: Fingerprint, networkNames: NetworkNames): ReleasedService {
   const { pinned: _pinned, networks = {}, ...settings } = withComposeKeys(deployed);
   // The state has the network `host` under its id.
@@ -44,7 +47,9 @@ export function differencesFrom({ print, mayDiffer, networkNames }: ReleasedServ
   return [...new Set([...changed, ...(hasLostPin(running) ? ['deploy.placement'] : [])])];
 }
 
-/** Leaves out the marks and stops that commands add to a service between its releases. */
+/**
+ * Returns a service's fingerprint without what commands change between its releases, such as pins and temporary stops.
+ */
 function printOf(spec: ServiceSpec, networkNames: NetworkNames): Fingerprint {
   const started = resumed(withoutUpdateStop(reattached(spec)));
   const declared = runningOnce(withoutMarks(withoutInterimPorts(started)));

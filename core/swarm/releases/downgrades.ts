@@ -1,6 +1,7 @@
 /**
- * The one rule for going back, after a failure or by `rollback`: a service with data that hasn't failed doesn't get an
- * older base image. The newer program may have converted the data, as Redis 8 does with the files of Redis 7.
+ * The rule for returning to an earlier release, after a failure or by `rollback`: a service with data keeps its new
+ * image if the earlier one has another base image, unless that service itself has failed. The newer program may have
+ * converted the data, as Redis 8 does with the files of Redis 7. This file has the checks for that rule.
  */
 import type { ApiImage } from '../../docker/machine-types';
 import type { ServiceSpec } from '../../docker/types';
@@ -18,7 +19,9 @@ export function changesImageOnData(now: ServiceSpec, earlier: ServiceSpec): bool
   return imageOf(now) !== imageOf(earlier) && hasData(now);
 }
 
-/** Returns the earlier specs of services. The spec of a renamed service is found by its volumes, and gets the new name. */
+/**
+ * Returns the earlier specs of services. The spec of a renamed service is found by its volumes, and gets the new name.
+ */
 export function earlierSpecsOf(specs: readonly ServiceSpec[], earlier: readonly ServiceSpec[]): ServiceSpec[] {
   const gone = earlier.filter((old) => !specs.some(({ Name }) => Name === old.Name));
   return specs.flatMap((spec) => {
@@ -28,8 +31,10 @@ export function earlierSpecsOf(specs: readonly ServiceSpec[], earlier: readonly 
 }
 
 /**
- * True if two images of a service differ only in the project's own code. An image that is pulled is its own base.
- * @param now undefined if no node has the image, as for `earlier`
+ * True if two images of a service are known to differ only in the project's own code. Always false for a pulled image,
+ * which is its own base, and for a database.
+ * @param now the running image; undefined if no node has it
+ * @param earlier the image to go back to; undefined if no node has it
  */
 export function hasSameBase(spec: ServiceSpec, now: ApiImage | undefined, earlier: ApiImage | undefined): boolean {
   if (!now || !earlier) return false;
@@ -37,9 +42,10 @@ export function hasSameBase(spec: ServiceSpec, now: ApiImage | undefined, earlie
   const earlierBases = earlier.Config?.Labels?.[BASES_LABEL];
   const isPulled = bases === undefined && !isBuiltOnNodes(imageOf(spec));
   if (isPulled) return false;
-  // An earlier image without the label can only be compared by its first layer.
+  // Different labels prove different bases. An earlier image without the label is only compared by its first layer.
   if (earlierBases !== undefined && earlierBases !== bases) return false;
-  // A tag such as `redis:latest` keeps its name, and two versions of a database may share their first layer.
+  // For a database, neither comparison is proof enough: a base such as `redis:latest` keeps its name in a new version,
+  // and two versions may share their first layer.
   const image = factsOf(now);
   const paths = [...image.volumes, ...mountsIn(spec).map(({ Target }) => Target)];
   if (paths.some((path) => isDatabaseAt({ spec, image }, path))) return false;

@@ -1,3 +1,4 @@
+/** Makes and compares the fingerprints of services and networks. describe.ts describes the single fields. */
 import { diffTrees } from '../../compose/diff';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import { chosenOptions } from '../../docker/network-options';
@@ -15,12 +16,12 @@ import { describeRest, PARTS, record, set, type Description } from './describe';
 /**
  * The declared settings of a service or a network, by their paths in a compose file. Settings without a key in a
  * compose file are under `other`, by their names in the Engine API. Equivalent services have equal fingerprints:
- * defaults, values that swarm adds, settings that a deployment adds, such as the log limit, forced restarts and the runs
- * of scheduled jobs are left out.
+ * defaults, values that swarm adds, settings that a deployment adds, such as the log limit, forced restarts and the
+ * runs of scheduled jobs are left out.
  */
 export type Fingerprint = Readonly<Record<string, Description>>;
 
-/** Parts of the spec that users don't declare. */
+/** Fields of the spec that users don't declare. */
 const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 'TaskTemplate.ContainerSpec.Isolation'];
 
 /**
@@ -30,23 +31,27 @@ const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 
  */
 export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): Fingerprint {
   const declared = withKeptOwners(withoutTimeToStart(withoutLogLimit(withoutKeepalive(withoutRuns(spec)))), []);
-  const whole = JSON.parse(JSON.stringify(declared)) as Tree;
+  // Each described field is taken out of this copy. What remains at the end goes under `other`.
+  const undescribed = JSON.parse(JSON.stringify(declared)) as Tree;
   const print: Tree = {};
   const { replicas, concurrent } = countsOf(spec.Mode);
   const put = (to: string, description: Description | undefined): void => {
     if (description !== undefined) setAt(print, to.split('.'), description);
   };
-  for (const [from, to, describe] of PARTS) put(to, describe(takeAt(whole, from.split('.'))));
+  for (const [from, to, describe] of PARTS) put(to, describe(takeAt(undescribed, from.split('.'))));
   put('deploy.mode', modeName(spec.Mode));
   put('deploy.replicas', replicas);
   put('deploy.max_concurrent', concurrent);
-  put('networks', networksOf(takeAt(whole, ['TaskTemplate', 'Networks']), networkNames));
-  for (const path of [...UNDECLARED, 'Mode']) takeAt(whole, path.split('.'));
-  put('other', record(remainder(whole)));
+  put('networks', networksOf(takeAt(undescribed, ['TaskTemplate', 'Networks']), networkNames));
+  for (const path of [...UNDECLARED, 'Mode']) takeAt(undescribed, path.split('.'));
+  put('other', record(remainder(undescribed)));
   return print as Fingerprint;
 }
 
-/** Moves the settings under `other` that have a key in a compose file to that key. */
+/**
+ * Upgrades a fingerprint from an older state: each setting under `other` that {@link PARTS} knows moves to its key in a
+ * compose file.
+ */
 export function withComposeKeys({ other, ...known }: Fingerprint): Fingerprint {
   const print = JSON.parse(JSON.stringify(known)) as Tree;
   const rest = new Map(Object.entries((other ?? {}) as Record<string, string>));
@@ -60,12 +65,13 @@ export function withComposeKeys({ other, ...known }: Fingerprint): Fingerprint {
 }
 
 /**
- * Returns the fingerprint of a network, without the encryption that the swarm's setting adds: the Cluster compares that.
+ * Returns the fingerprint of a network, without the encryption that the swarm's setting adds: the Cluster compares
+ * that.
  * @param subnets true if the user chose them; subnets that swarm assigned are left out
  */
 export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Fingerprint {
   const { Driver, Attachable, Internal, Labels, Options, IPAM } = withoutEncryption(network);
-  const parts: Record<string, Description | undefined> = {
+  const settings: Record<string, Description | undefined> = {
     driver: Driver,
     driver_opts: record(chosenOptions(Options)),
     attachable: Attachable ? 'true' : undefined,
@@ -73,7 +79,7 @@ export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Finge
     labels: record(Labels),
     subnets: subnets ? set((IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? [])) : undefined,
   };
-  return Object.fromEntries(Object.entries(parts).filter(([, value]) => value !== undefined)) as Fingerprint;
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Fingerprint;
 }
 
 /** Returns true if the services or networks are equivalent. */

@@ -1,4 +1,7 @@
-/** Decides which services of a deployment start for the first time, and what the ends of their tasks mean. */
+/**
+ * Decides which crashes of tasks a deployment may excuse. At a first start, an application often crashes until its
+ * database listens, and that shouldn't fail the release.
+ */
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { type HealthFault, wasKilled } from '../causes/container';
 import { type Inventory, mountedData } from '../data/inventory';
@@ -38,16 +41,19 @@ export function findFirstStarts(
     return judgeService(service, inventory.tasks, inventory.nodes).converged && !crashing.includes(Name);
   };
   const added = plan.specs.filter((spec) => !hasWorked(spec));
-  const hasSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
-  // With the reason `target`, the service keeps its volume, but at another path.
+  const mayNeedSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
+  // A loss with the reason `target` doesn't count: the service keeps its volume, but at another path.
   const startsEmpty = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
-  return plan.specs.filter((spec) => (hasSetUp && added.includes(spec)) || startsEmpty(spec)).map(({ Name }) => Name);
+  return plan.specs
+    .filter((spec) => (mayNeedSetUp && added.includes(spec)) || startsEmpty(spec))
+    .map(({ Name }) => Name);
 }
 
 /**
- * A task may crash because another service isn't ready yet, as an application does before its database listens. Returns
- * what that other service has to do to be ready; undefined if the crashed task can't have been waiting for it.
+ * A task may crash because another service isn't ready yet, as an application does before its database listens. Given
+ * such another service, returns what it has to do to be ready; undefined if the crashed task can't have been waiting
+ * for it.
  * @param started names of the services whose tasks the deployment starts
  */
 export function readinessOf(
@@ -59,18 +65,18 @@ export function readinessOf(
   if (ID === crash.ServiceID || isScheduled(Spec)) return undefined;
   const isStarted = started.has(Spec.Name);
   if (isJob(Spec.Mode)) return isStarted ? 'completes' : undefined;
-  // A worker has the variables of the database, but the image of the application.
+  // A service with the crashed task's image is no database, even if it has a database's variables, as a worker does.
   const isOtherProgram = imageOf(Spec) !== crash.Spec.ContainerSpec?.Image;
   const isDatabase = isOtherProgram && suggestsDatabase(Spec) && !runsClient(commandOf(Spec.TaskTemplate));
-  // Without a health check, a database runs long before it opens its port.
+  // A database has to listen: without a health check, its task counts as running long before it opens its port.
   if (isDatabase) return 'listens';
   if (!isStarted) return undefined;
   return hasData(Spec) || isServer(Spec, routes) ? 'listens' : 'runs';
 }
 
 /**
- * Lists the tasks that have crashed during a release which didn't change their services, as a worker does when its queue
- * is replaced. A kill has another cause.
+ * Lists the tasks that have crashed during a release which didn't change their services, as a worker does when its
+ * queue is replaced. Killed tasks are left out, as the release isn't their cause.
  * @param touched names of the changed services
  */
 export function crashesBeside(touched: ReadonlySet<string>, before: SwarmSnapshot, after: SwarmSnapshot): ApiTask[] {
@@ -81,7 +87,10 @@ export function crashesBeside(touched: ReadonlySet<string>, before: SwarmSnapsho
   );
 }
 
-/** Says why a task is still starting. A worker never passes the check of a web server's image, so its fix can't wait for the time limit. */
+/**
+ * Says why a task is still starting. A task with a command of its own and the image's health check gets a hint at once:
+ * a worker that runs a web server's image never passes that check, and would wait until the time limit.
+ */
 export function describeWait({ Spec }: ApiTask, { cause }: HealthFault): string {
   const mayBeWorker = !hasHealthCheck(Spec) && commandOf(Spec).length > 0;
   return mayBeWorker

@@ -25,7 +25,10 @@ export const ROLLBACK_LABEL = 'pulumi-swarm.rolled-back-to';
 /** Label of the config that marks a stack whose first deployment has begun, until its first release. */
 const BEGUN_LABEL = 'pulumi-swarm.begun';
 
-/** Label of the record of the set-ups that no release has completed; its value is the version of the format. */
+/**
+ * Label of the config that lists the databases whose first start no release has completed (set-up.ts). Its value is the
+ * version of the format.
+ */
 const SET_UPS_LABEL = 'pulumi-swarm.set-ups';
 
 /** A deployment that has succeeded. */
@@ -42,13 +45,19 @@ export interface Release {
   waves: string[][];
   /** With the names of networks, as their ids can change. */
   services: ServiceSpec[];
-  /** The URLs of its sites that have answered without a server error, then or at an earlier release. Default: none. */
+  /**
+   * The URLs of its sites that have answered without a server error, in this release or an earlier one. Default: none.
+   */
   workingUrls?: string[];
-  /** The ports that weren't open to all, such as `8080/tcp`. Absent if unknown, as for a stack that was found running. */
+  /**
+   * The ports that weren't open to all, such as `8080/tcp`. Absent if unknown, as for a stack that was found running.
+   */
   privatePorts?: string[];
   /** Ids of the TCP ports that have never answered (unused-ports.ts). Absent if unknown. */
   unusedPorts?: string[];
-  /** Ids of the tasks, of any stack, that have crashed while the release was starting another service. Default: none. */
+  /**
+   * Ids of the tasks, of any stack, that have crashed while the release was starting another service. Default: none.
+   */
   excusedTasks?: string[];
 }
 
@@ -71,7 +80,7 @@ export interface History {
   releases: Release[];
   /** Number of the release that `rollback` has returned to since the last deployment. */
   rolledBackTo?: number;
-  /** Those of the last deployment, if it has failed or was interrupted. */
+  /** The unfinished set-ups of the last deployment, if that has failed or was interrupted. */
   setUps?: SetUp[];
 }
 
@@ -130,20 +139,20 @@ export function historiesAmong(configs: readonly ApiSwarmFile[]): Map<string, Hi
   return new Map([...byStack].map(([stack, own]) => [stack, historyOf(own)]));
 }
 
-/** @param configs those of the whole swarm */
+/** @param configs the configs of the whole swarm */
 export function historyOfStack(stack: string, configs: readonly ApiSwarmFile[]): History {
   return historyOf(configs.filter((config) => isOfHistory(config) && stackOf(config.Spec) === stack));
 }
 
-/** @param configs those of one stack */
+/** @param configs the configs of one stack */
 export function historyOf(configs: readonly ApiSwarmFile[]): History {
   const releases = configs.flatMap((config) => releaseIn(config) ?? []).sort((one, other) => other.number - one.number);
   const newestFirst = configs.toSorted((one, other) => other.Version.Index - one.Version.Index);
-  const mark = newestFirst.find(({ Spec }) => Spec.Labels?.[ROLLBACK_LABEL] !== undefined);
+  const rollbackMark = newestFirst.find(({ Spec }) => Spec.Labels?.[ROLLBACK_LABEL] !== undefined);
   const setUps = newestFirst.find(hasSetUps);
   return {
     releases,
-    ...(mark && { rolledBackTo: Number(mark.Spec.Labels?.[ROLLBACK_LABEL]) }),
+    ...(rollbackMark && { rolledBackTo: Number(rollbackMark.Spec.Labels?.[ROLLBACK_LABEL]) }),
     ...(setUps && { setUps: (unpack(SET_UPS_LABEL, setUps) ?? []) as SetUp[] }),
   };
 }
@@ -169,6 +178,7 @@ export function withRelease(history: History, deployed: Omit<Release, 'number' |
   if (isRepeated && rolledBackTo === undefined) return releases;
   const previous = isRepeated ? current.previous : current?.number;
   const added = { ...deployed, number: (releases[0]?.number ?? 0) + 1, previous };
+  // The oldest releases are dropped, but never the previous one, to which a rollback returns.
   const byNeed = releases.toSorted((one, other) => Number(other.number === previous) - Number(one.number === previous));
   return [added, ...releases.filter((release) => byNeed.indexOf(release) < KEPT_RELEASES - 1)];
 }

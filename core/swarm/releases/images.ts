@@ -14,11 +14,12 @@ export interface ImageNeeds {
   starts: readonly Start[];
   /** Further services whose built images are copied if possible. Default: none. */
   spare?: readonly ServiceSpec[];
-  /** Any of its Ready nodes may be the source of a copy. */
+  /** An image may be copied from any of its Ready nodes. */
   swarm: SwarmSnapshot;
   /**
-   * For the images of an earlier release, which no resource looks after: ids of the nodes that may lack each. If such a
-   * node doesn't answer, a label keeps the image's tasks off it. Default: no label is changed.
+   * Only for a rollback, as no Pulumi resource tracks the images of an earlier release: by image, the ids of the nodes
+   * that may lack it. If such a node doesn't answer, a label keeps the image's tasks off it. Default: no label is
+   * changed.
    */
   mayLack?: ReadonlyMap<string, readonly string[]>;
 }
@@ -26,7 +27,10 @@ export interface ImageNeeds {
 /** Whether a node has an image, by the id of the node. Nodes that didn't answer are missing. */
 export type ImagePresence = ReadonlyMap<string, 'present' | 'absent'>;
 
-/** In a large swarm, only the least busy nodes are likely to get a task. */
+/**
+ * How many nodes pull an image, besides the nodes whose tasks stop. In a large swarm, only the least busy nodes are
+ * likely to get a task.
+ */
 const MAX_FURTHER_NODES = 8;
 
 /** How registries deny that they have an image. Docker Hub answers an unknown name by refusing the login. */
@@ -38,7 +42,9 @@ export function mayHaveMissed(node: ApiNode, image: string, { mayLack }: ImageNe
   return lacksImage(node, image) || mayLack?.get(image)?.includes(node.ID) === true;
 }
 
-/** Returns the nodes with the labels that they have once all Ready nodes have got the built images of these services. */
+/**
+ * Returns the nodes with the labels that they have once all Ready nodes have got the built images of these services.
+ */
 export function nodesAfterCopies(specs: readonly ServiceSpec[], needs: ImageNeeds): readonly ApiNode[] {
   const { swarm, mayLack } = needs;
   if (!mayLack) return swarm.nodes;
@@ -51,14 +57,18 @@ export function nodesAfterCopies(specs: readonly ServiceSpec[], needs: ImageNeed
 }
 
 /**
- * True if an image is pulled before the release. That is so for a service that stops first, and for a tag without a
- * digest: the manager's look-up has failed, but a mirror may have the image, or a node on which it was built by hand.
+ * True if an image is pulled before the release changes any service. That is done in two cases:
+ * - The service stops its old tasks first, so it would be down during the pull.
+ * - The image has no digest, because the manager's look-up of its tag has failed. A mirror may still have the image, or
+ *   a node on which it was built by hand.
  */
 export function isPulledEarly({ spec, stopsOn }: Start): boolean {
   return stopsOn.length > 0 || !imageOf(spec).includes('@');
 }
 
-/** Lists the nodes that should have a service's image. For a service that doesn't stop first, any one node is enough. */
+/**
+ * Lists the nodes that should have a service's image. For a service that doesn't stop first, any one node is enough.
+ */
 export function nodesToPullOn(
   { spec, nodes, stopsOn }: Start,
   swarm: SwarmSnapshot,
@@ -79,8 +89,8 @@ export interface PullOutcome {
 }
 
 /**
- * Decides what a failed pull means for a release. For example, `db` stops first, and its only node can't pull the new image:
- * the release is refused, so the old task keeps running.
+ * Decides what a failed pull means for a release. For example, `db` stops first, and its only node can't pull the new
+ * image: the release is refused, so the old task keeps running.
  * @returns `slower` if the service may be away for longer, until swarm finds a node that has its image
  */
 export function judgeFailedPull(
@@ -90,16 +100,24 @@ export function judgeFailedPull(
 ): 'harmless' | 'slower' | 'refused' {
   const { spec, nodes, stopsOn } = start;
   const isBlocked = blockingNodes(start, presence).length > 0;
-  // A registry that doesn't answer may be a service of the same run, and be there in time.
-  if (stopsOn.length === 0) return isBlocked && NOT_IN_REGISTRY.test(error) ? 'refused' : 'harmless';
-  if (!nodes.some((node) => targets.includes(node) && presence.get(node.ID) === 'absent')) return 'harmless';
+  if (stopsOn.length === 0) {
+    // No task stops, so only an image that the registry denies is refused. A registry that doesn't answer may be a
+    // service of the same run, and start in time.
+    return isBlocked && NOT_IN_REGISTRY.test(error) ? 'refused' : 'harmless';
+  }
+  const hasTargetWithoutImage = nodes.some((node) => targets.includes(node) && presence.get(node.ID) === 'absent');
+  if (!hasTargetWithoutImage) return 'harmless';
   if (isBlocked) return 'refused';
-  // A registry that is away must not block a restart or a drain.
+  // Some nodes lack the image. That is only refused for a new image: an unreachable registry must not block a restart
+  // or a drain.
   const running = serviceNamed(spec.Name, swarm);
   return running && imageOf(running.Spec) !== imageOf(spec) ? 'refused' : 'slower';
 }
 
-/** Returns the nodes that lack an image, if the service has no others, or would stop its task on one of them. */
+/**
+ * Returns the nodes that lack a service's image, if that blocks its start: all its nodes lack the image, or one of them
+ * does on which a task stops first. Otherwise returns none.
+ */
 export function blockingNodes(
   { nodes, stopsOn }: Pick<Start, 'nodes' | 'stopsOn'>,
   presence: ImagePresence,

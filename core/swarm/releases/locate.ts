@@ -1,4 +1,4 @@
-/** Finds the place of a service in its compose file, for messages. */
+/** Adds the file and line of a service in its compose file to messages about that service. */
 import type { Cursor } from '../../compose/yaml/cursor';
 import { formatProblem } from '../../compose/yaml/source';
 import { type FailureParts, type Step } from '../../errors';
@@ -24,19 +24,21 @@ export function refusalOfObstacles(
   return { subject, step, outcome, cause: lines.join('; '), fix };
 }
 
-/** Puts the place of a service in the compose file before a text. @param image the image that the service lacks */
+/**
+ * Puts the source location of a service before a text, if it is known. @param image the image that the service lacks
+ */
 export function located(text: string, { stack = '', root }: FailedStack, service: string, image?: string): string {
-  const place = root && placeOf(root.at('services').at(nameInStack(stack, { Name: service })), image);
-  return place ? formatProblem(place.problem(text)) : text;
+  const location = root && locationOf(root.at('services').at(nameInStack(stack, { Name: service })), image);
+  return location ? formatProblem(location.problem(text)) : text;
 }
 
 /**
- * Returns the place of the service in the compose file; or that of its image if the image does not exist and is set in
+ * Returns the location of the service, or that of its key `image` if the image's name may be wrong and is set in
  * another file. An image with a digest was found in its registry, so its name is correct.
  */
-function placeOf(service: Cursor, lacking: string | undefined): Cursor {
+function locationOf(service: Cursor, missingImage: string | undefined): Cursor {
   const image = service.at('image');
-  const isElsewhere = image.problem('').file !== service.problem('').file;
-  const isMissing = lacking !== undefined && !lacking.includes('@');
-  return isElsewhere && isMissing ? image : service;
+  const isInOtherFile = image.problem('').file !== service.problem('').file;
+  const mayBeMisnamed = missingImage !== undefined && !missingImage.includes('@');
+  return isInOtherFile && mayBeMisnamed ? image : service;
 }

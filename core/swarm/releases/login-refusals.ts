@@ -1,4 +1,8 @@
-/** Refuses a release that gives a database a login which that database doesn't accept (database-logins.ts). */
+/**
+ * Refuses a release that changes a database's user or password in its variables, while the database itself doesn't
+ * accept the new login. Before the release, {@link findLoginsToTry} lists the changed logins, the caller tries each in
+ * the running database, and {@link ruleOnLogins} judges the answers.
+ */
 import { commandLine, page } from '../../command-line';
 import type { ServiceSpec } from '../../docker/types';
 import { withFix } from '../../errors';
@@ -22,7 +26,7 @@ export type DatabaseClient = 'psql' | 'mariadb' | 'mysql';
 export type LoginAnswer =
   { result: 'accepted' } | { result: 'denied'; client: DatabaseClient } | { result: 'unknown'; reason: string };
 
-/** The values of its files are the names of configs and secrets in the swarm. */
+/** A changed login of a service. For a setting in a file, `value` is the name of the config or secret in the swarm. */
 export interface LoginToTry extends ChangedLogin {
   service: string;
 }
@@ -42,7 +46,7 @@ export function findLoginsToTry({ plan, inventory }: StackData): LoginToTry[] {
   return logins;
 }
 
-/** The name of a config or secret in the swarm changes with its content. */
+/** Files are compared by the names of their configs and secrets in the swarm, as those change with the content. */
 function settingsOf({ TaskTemplate: { ContainerSpec } }: ServiceSpec): LoginSettings {
   const { Env = [], Configs = [], Secrets = [] } = ContainerSpec ?? {};
   const variables = Env.map((line) => {
@@ -55,7 +59,10 @@ function settingsOf({ TaskTemplate: { ContainerSpec } }: ServiceSpec): LoginSett
   return { variables: Object.fromEntries(variables), files };
 }
 
-/** A login that couldn't be tried only gets a warning: the release may be the repair of a database that doesn't start. */
+/**
+ * Refuses the release if a database has denied a new login, unless the user has agreed to that. A login that couldn't
+ * be tried only gets a warning, as the release may be the repair of a database that doesn't start.
+ */
 export function ruleOnLogins(
   { attempted, agreements, environment, purpose }: WantedRelease,
   logins: readonly TriedLogin[],
@@ -98,8 +105,8 @@ function describeFix(login: LoginToTry, client: DatabaseClient, environment: str
 }
 
 /**
- * Returns a script that logs in with the container's own settings, and what to type there. So the user needn't know the old
- * password, and no password is in the arguments of a process.
+ * Returns a script that logs in with the container's own settings, and what to type there. So the user needn't know the
+ * old password, and no password is in the arguments of a process.
  */
 function passwordChange(
   { before: { user, password } }: ChangedLogin,

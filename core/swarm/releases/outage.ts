@@ -22,7 +22,9 @@ export interface Shortage {
   nodes: ApiNode[];
   /** Number of replicas for which the other nodes have room. */
   room: number;
-  /** True if the deployment changes the service, which then can't succeed. Else the service only waits for the nodes. */
+  /**
+   * True if the deployment changes the service, and so can't succeed. Otherwise the service only waits for the nodes.
+   */
   isRefused: boolean;
 }
 
@@ -68,7 +70,10 @@ interface Candidates {
   room: number;
 }
 
-/** For example, a database is pinned to node2, which was down when the new image was built. */
+/**
+ * Finds the nodes that a service needs, but that lack its image. For example, a database is pinned to node2, which was
+ * down when the new image was built.
+ */
 function imageShortage(spec: ServiceSpec, { running, fitting, withImage, room }: Candidates): Shortage | undefined {
   const lacking = fitting.filter((node) => !withImage.includes(node));
   let needed: ApiNode[] = [];
@@ -81,8 +86,8 @@ function imageShortage(spec: ServiceSpec, { running, fitting, withImage, room }:
 }
 
 /**
- * For example, three replicas may run one to a node, and one of three nodes is down. Swarm's update would wait for ever at
- * the third replica.
+ * Finds the missing nodes without which a service can't run all its replicas. For example, three replicas may run one
+ * to a node, and one of three nodes is down. Swarm's update would wait for ever at the third replica.
  */
 function roomShortage(
   spec: ServiceSpec,
@@ -90,7 +95,8 @@ function roomShortage(
   { networkNames }: RunningStack,
 ): Shortage | undefined {
   if (isAnyJob(spec) || room >= tasksToPlace(spec)) return undefined;
-  // Swarm accepts the update of a service without any usable node at once, and starts it when a node is back.
+  // A service without any usable node blocks nothing: swarm accepts its update at once, and starts it when a node is
+  // back.
   if (room === 0) return undefined;
   const absent = fitting.filter((node) => !isReady(node) || !withImage.includes(node));
   if (absent.length === 0) return undefined;

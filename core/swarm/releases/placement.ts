@@ -1,4 +1,8 @@
-/** Decides where the services of a release may run: with their data, and not on nodes that lack their images. */
+/**
+ * Decides where the services of a release may run: with their data, and not on nodes that lack their images. A
+ * deployment chooses nodes and pins its services to them. A rollback or a restart keeps each service on the nodes that
+ * have its data now. plan.ts calls this before anything is changed.
+ */
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
 import { joinCauses } from '../cause';
@@ -33,7 +37,9 @@ export interface StackPlacement {
   specs: ServiceSpec[];
   /** The services that a deployment keeps with their volumes. */
   pins: Placement[];
-  /** The running services that get a temporary pin first: swarm chooses a node for each new task, also in a rollback. */
+  /**
+   * The running services that get a temporary pin first: swarm chooses a node for each new task, also in a rollback.
+   */
   held: StatefulService[];
   labels: LabelledNodes;
   /** The nodes whose volumes are prepared for a service, by its name. */
@@ -50,7 +56,10 @@ export type PlacementDecision =
 
 type Seen = Pick<ReleaseObservation, 'swarm' | 'networkNames' | 'data' | 'copies' | 'listingFailure'>;
 
-/** Counts on the mounts and pins that services get for their unnamed volumes, whether or not they have them yet. */
+/**
+ * Returns the placement, or refuses the release. It assumes that the services with data in unnamed volumes have been
+ * secured, so that they have their new mounts and pins, whether or not that has happened yet.
+ */
 export function placeServices(wanted: WantedRelease, seen: Seen): PlacementDecision {
   const { purpose } = wanted;
   switch (purpose.kind) {
@@ -79,6 +88,7 @@ export function isOutdated(placement: StackPlacement, nodes: readonly ApiNode[])
   return describe(placement.nodes) !== describe(nodes);
 }
 
+/** Returns the swarm as it is once the release has secured its services. */
 function secured({ swarm, data }: Seen): SwarmSnapshot {
   return data ? swarmAfterSecuring(swarm, data.plan, data.inventory) : swarm;
 }
@@ -132,7 +142,8 @@ function placeDeployment(
   const placement = {
     specs: specs.map((spec) => avoidingMissingImage(spec, nodes)),
     pins,
-    // If the update fails, it is rolled back to the version before it, which has to stay on its node, too.
+    // A running service that gets its first pin is held beforehand. If its update fails, it returns to the version
+    // before, which has to stay on its node too.
     held: servicesNeedingPins(swarm).filter(({ service }) => added.some(({ spec }) => spec.Name === service.Spec.Name)),
     labels,
     homes: new Map(specs.map(({ Name }) => [Name, homeOf(Name)])),
@@ -155,6 +166,7 @@ function choosePins(
   return { ...planPins(stackToPin(wanted, data), swarm, copies), copies };
 }
 
+/** Warns of the nodes whose volumes couldn't be listed. */
 function describeUnlisted({ swarm, copies }: Seen): Notice[] {
   if (!copies) return [];
   const unknown = swarm.nodes.filter(({ ID }) => !copies.has(ID));
@@ -176,7 +188,10 @@ function isNewOn(nodes: readonly ApiNode[], volume: string, copies: Copies): boo
   return nodes.every(({ ID }) => copies.get(ID)?.every(({ Name }) => Name !== volume));
 }
 
-/** Returns one reason for each service that can't run in full, by its name in the compose file. Its data counts most. */
+/**
+ * Returns one reason for each service that can't run in full, by its name in the compose file. Of several reasons, a
+ * wait for its data counts first, then its constraints, then a shortage of nodes.
+ */
 function reasonsToWait(
   stack: string,
   shortages: readonly Shortage[],
@@ -201,7 +216,8 @@ function placeRollback(wanted: WantedRelease, seen: Seen): PlacementDecision {
     placement.notices.push({ level: 'warn', text: `${one.service.Spec.Name} ${reason}` });
     placement.waiting.add(one.service.Spec.Name);
   }
-  // The earlier image may have a VOLUME that the running one lacks.
+  // Takes the kept mounts from the plan for the data, as the earlier image may have a VOLUME that the running one
+  // lacks.
   const specs = placement.specs.map((spec) => {
     const withMounts = seen.data?.plan.specs.find(({ Name }) => Name === spec.Name) ?? spec;
     return withKeptMounts(spec, keptMounts(withMounts));
@@ -227,16 +243,19 @@ function placeRestart(wanted: WantedRelease, mayWait: boolean, seen: Seen): Stac
   return { ...placement, specs: placement.specs.map((spec) => avoidingMissingImage(spec, seen.swarm.nodes)) };
 }
 
-/** Keeps the services of a release on the nodes that have their data now. @returns as `stateful`, those with data */
+/**
+ * Keeps the services of a rollback or restart on the nodes that have their data now.
+ * @returns the placement, and the release's services that have data in local volumes
+ */
 function holdInPlace({ specs }: WantedRelease, seen: Seen): { placement: StackPlacement; stateful: StatefulService[] } {
   const swarm = secured(seen);
   const isReleased = ({ service }: StatefulService): boolean => specs.some(({ Name }) => Name === service.Spec.Name);
   const stateful = statefulServices(swarm).filter(isReleased);
   const held = servicesNeedingPins(swarm).filter(isReleased);
   const inPlace = (spec: ServiceSpec): ServiceSpec => {
-    const found = stateful.find(({ service }) => service.Spec.Name === spec.Name);
-    if (!found || isAnyJob(spec)) return spec;
-    const { service, volumes, nodes } = found;
+    const withData = stateful.find(({ service }) => service.Spec.Name === spec.Name);
+    if (!withData || isAnyJob(spec)) return spec;
+    const { service, volumes, nodes } = withData;
     const isHeld = held.some((one) => one.service.ID === service.ID);
     const running = isHeld ? withTemporaryPin(service.Spec, volumes, nodes) : service.Spec;
     return withKeptMounts(placedLike(running, spec), keptMounts(running));

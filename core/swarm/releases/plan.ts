@@ -1,4 +1,8 @@
-/** Decides all that a release does, from one observation: it is refused, or gets a plan that is plain data. */
+/**
+ * Plans a release from what is wanted and what was read from the swarm, before anything is changed. The release is
+ * either refused, or gets a plan that is plain data. The checks come in this order: the data, whether the tasks can
+ * start, new sites, and the placement on nodes.
+ */
 import type { ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
 import { isHttpsStack } from '../../https/sites';
@@ -47,7 +51,9 @@ export interface ReleasePlan {
   forced: Map<string, number>;
   /** Names of the services that start for the first time. Absent for a release that excuses no crash. */
   firstStarts?: string[];
-  /** Names of the services whose health checks get time for a set-up or a conversion. */
+  /**
+   * Names of the services whose health checks get extra time, as they may set up or convert their data at the start.
+   */
   slowStarts: string[];
   newDatabases: NewDatabase[];
 }
@@ -98,7 +104,7 @@ export function startsOf(
   return starting.flatMap((spec) => startOf(spec, swarm, staysWithData(spec)));
 }
 
-/** The first refusal counts. */
+/** Runs all checks of the stack's data. Their order matters, as only the first refusal is reported. */
 function rulingsOnData(
   wanted: WantedRelease,
   { allDisks, touched, databaseLogins = [] }: ReleaseObservation,
@@ -122,7 +128,7 @@ function ruleOnRisks(
 ): Ruling {
   const changing = plan.specs.filter(({ Name }) => touched.has(Name));
   const risks = changing.flatMap((spec) => risksOf(spec, inventory));
-  // The answers to these are in the user's files, which only a deployment reads.
+  // Only a deployment is refused for these two, as the user settles them in files that a rollback or restart ignores.
   if (purpose.kind === 'deployment') {
     risks.push(...changing.flatMap((spec) => describeUnsharedFiles(spec, inventory)));
     risks.push(...hiddenFiles.map((volume) => describeHiddenFiles(volume, inventory.record.stack)));
@@ -136,11 +142,13 @@ function risksOf(spec: ServiceSpec, inventory: Inventory): Cause[] {
   return [
     describeSecondWriter(workload, inventory.record.policies),
     describeUnmountedRows(workload, inventory),
-    // Whoever writes a host name has chosen the folder.
+    // Only the default host name is checked. With a `hostname` in the compose file, the user has chosen RabbitMQ's
+    // folder, which is named after it.
     hostname === defaultHostname(spec) ? describeChangingHostname(spec.Name, hostname, inventory) : undefined,
   ].filter((risk) => risk !== undefined);
 }
 
+/** Tells the user where each new service keeps the files of its image's `VOLUME`s. */
 function describeAddedMounts({ plan, inventory }: StackData): Notice[] {
   const notices: Notice[] = [];
   for (const spec of plan.specs.filter(({ Name }) => !serviceNamed(Name, inventory))) {
@@ -155,17 +163,18 @@ function describeAddedMounts({ plan, inventory }: StackData): Notice[] {
   return notices;
 }
 
+/** Refuses a release whose services would use a volume or folder in which a database's set-up was cut short. */
 function ruleOnSetUps({ specs, attempted, environment }: WantedRelease, { plan, inventory }: StackData): Ruling {
   const withMounts = plan.specs.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
-  const found = findHalfSetUp(withMounts, inventory);
-  if (found.length === 0) return { notices: [] };
-  const { cause, fixes } = describeHalfSetUp(found, environment);
+  const halfSetUps = findHalfSetUp(withMounts, inventory);
+  if (halfSetUps.length === 0) return { notices: [] };
+  const { cause, fixes } = describeHalfSetUp(halfSetUps, environment);
   return { refusal: { ...attempted, cause, details: fixes, fix: HALF_SET_UP_FIX }, notices: [] };
 }
 
 function imagesOf(wanted: WantedRelease, { swarm }: ReleaseObservation, starts: readonly Start[]): ImageNeeds {
   const { purpose, specs } = wanted;
-  // The running versions too, as a failed release returns to them.
+  // The images of the running versions are copied too, as a failed release returns to them.
   const spare = [...specs, ...runningSpecsOf(wanted, swarm)];
   return { starts, spare, swarm, mayLack: purpose.kind === 'rollback' ? purpose.mayLack : undefined };
 }
@@ -176,7 +185,8 @@ function planRollout(
   specs: readonly ServiceSpec[],
 ): Omit<ReleasePlan, 'images' | 'placement'> {
   const forced = new Map(restarted.map((name) => [name, forceUpdateOf(serviceNamed(name, swarm)) + 1]));
-  // A service that was deployed by hand keeps its health check. That of the proxies waits by itself.
+  // Two kinds of service get no extra time to start. A service that was deployed by hand, for which `data` is absent,
+  // keeps its health check as it is. The health check of the HTTPS proxies waits by itself.
   if (!data || isHttpsStack(stack)) return { waves: [...waves], forced, slowStarts: [], newDatabases: [] };
   const firstStarts = purpose.kind === 'deployment' ? findFirstStarts(data, history, time) : undefined;
   const first = specs.filter(({ Name }) => firstStarts?.includes(Name));

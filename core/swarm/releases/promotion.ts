@@ -1,4 +1,8 @@
-/** Decides which image of another environment, the origin, may be promoted, and explains why none may. */
+/**
+ * Decides which image of another environment may be promoted, and explains why none may. With `build.from: staging`,
+ * production builds nothing: it takes the image that staging, the "origin", has built from the same sources and
+ * released.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { commandLine } from '../../command-line';
 import { repositoryOf } from '../../compose/image';
@@ -20,11 +24,11 @@ export interface WantedPromotion {
   options?: BuildOptions;
 }
 
-/** An image of the origin's last `up`, which may have failed. */
+/** An image that the origin's last `up` has declared. That run may have failed before it released the image. */
 export interface OriginImage {
   /** With the tag that is made from its sources. */
   image: string;
-  /** Of an image in a registry. Its services may run it under any tag. */
+  /** Only for an image in a registry. The origin's services may run it under any tag. */
   digest?: string;
   options: BuildOptions;
 }
@@ -61,7 +65,7 @@ function standingReleases(history: History): Release[] {
   return standing;
 }
 
-/** Finds an image among the environment's own releases, which has been promoted before. */
+/** Finds the wanted image among this environment's own releases, if it was promoted from the same origin before. */
 export function findEarlierPromotion(
   { image, from }: WantedPromotion,
   own: readonly ReleasedImage[],
@@ -87,7 +91,8 @@ export function findTested(
     (other) => hasSameSources(other.image, image) || digests.some((digest) => other.image.endsWith(digest)),
   );
   const standing = matching.filter(({ isRolledBack }) => !isRolledBack);
-  // A copy can be made of any image. A digest is only of use in its registry.
+  // If this environment keeps the image on its nodes, it can copy any image. If it uses a registry, it runs the image
+  // by its digest, so the origin has to have it in the same registry.
   const tested = standing.find((other) => isBuiltOnNodes(image) || registryOf(other.image) === registryOf(image));
   if (tested) return { tested };
   if (standing[0]) {
@@ -105,6 +110,7 @@ export function findTested(
   return { refusal: explainOtherSources(wanted, released, declared) };
 }
 
+/** Explains why the origin has no image of the wanted sources. */
 function explainOtherSources(
   { image, from, options }: WantedPromotion,
   released: readonly ReleasedImage[],
@@ -138,7 +144,7 @@ function differingOptions(one: BuildOptions, other: BuildOptions): string[] {
   return [...args.map((name) => `the build argument ${name}`), ...keys];
 }
 
-/** Lists the architectures of an environment that get an image; all of them if the image is for none. */
+/** Lists the architectures of an environment that are among an image's `platforms`; all of them if none is. */
 export function architecturesFor(architectures: readonly string[], { platforms }: BuildOptions = {}): string[] {
   const served = architectures.filter((one) => platforms?.some((platform) => isSamePlatform(platform, `linux/${one}`)));
   return served.length > 0 ? served : [...architectures];
@@ -146,7 +152,7 @@ export function architecturesFor(architectures: readonly string[], { platforms }
 
 /**
  * Returns why the origin can't have tested the image for all of these architectures or platforms; undefined if it can.
- * @param present those of the origin's nodes
+ * @param present the architectures or platforms of the origin's nodes
  */
 export function platformRefusal(
   from: string,

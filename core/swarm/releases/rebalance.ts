@@ -1,8 +1,14 @@
-/** Rebalances tasks over the nodes. Swarm never moves running tasks by itself. */
+/**
+ * Decides when a stack's tasks are spread over the nodes again, and for which services. Swarm never moves running tasks
+ * by itself, so a new node would stay empty.
+ */
 import type { ServiceModel, StackModel } from '../../compose/model';
 import { declaredMounts, localNames, policyOf, type VolumePolicies } from '../data/volumes/local';
 
-/** Triggers for rebalancing, by any names, such as the ids of the nodes that accept tasks. */
+/**
+ * Named values that cause a rebalancing when one is added or changes, such as the id of each node that accepts tasks,
+ * by the node's name.
+ */
 export type Triggers = Readonly<Record<string, unknown>>;
 
 /**
@@ -11,9 +17,11 @@ export type Triggers = Readonly<Record<string, unknown>>;
  */
 export function changedTriggers(before: Triggers = {}, wanted: Triggers = {}): string[] {
   const isRenamed = (name: string): boolean => {
-    const [former, ...others] = namesWith(before, wanted[name]);
-    const isUnique = others.length === 0 && namesWith(wanted, wanted[name]).length === 1;
-    return former !== undefined && isUnique && !(former in wanted) && !(name in before);
+    const [formerName, ...furtherNames] = namesWith(before, wanted[name]);
+    if (formerName === undefined) return false;
+    const isValueUnique = furtherNames.length === 0 && namesWith(wanted, wanted[name]).length === 1;
+    const isNameReplaced = !(formerName in wanted) && !(name in before);
+    return isValueUnique && isNameReplaced;
   };
   return Object.keys(wanted).filter((name) => before[name] !== wanted[name] && !isRenamed(name));
 }

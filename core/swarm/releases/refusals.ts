@@ -19,7 +19,7 @@ export interface SwarmContents {
   secrets: readonly ApiSwarmFile[];
 }
 
-/** A conflict, and its place in the compose file. */
+/** A conflict, and the path of the key in the compose file that causes it. */
 export interface StackRefusal {
   path: Path;
   message: string;
@@ -50,16 +50,16 @@ function ignoredKeys(model: StackModel, { nodes }: SwarmContents): StackRefusal[
 }
 
 function foreignServices(model: StackModel, stack: string, { services }: SwarmContents): StackRefusal[] {
-  const others = services.filter(({ Spec }) => stackOf(Spec) !== stack);
+  const outsideStack = services.filter(({ Spec }) => stackOf(Spec) !== stack);
   return Object.keys(model.services).flatMap((name) => {
-    const found = others.find(({ Spec }) => Spec.Name === `${stack}_${name}`);
-    if (!found) return [];
+    const namesake = outsideStack.find(({ Spec }) => Spec.Name === `${stack}_${name}`);
+    if (!namesake) return [];
     const message = `a service ${stack}_${name} already exists outside this stack`;
-    return [{ path: ['services', name], message, holder: stackOf(found.Spec) }];
+    return [{ path: ['services', name], message, holder: stackOf(namesake.Spec) }];
   });
 }
 
-/** Two services can publish the same port in mode host, if their tasks run on different nodes. */
+/** Finds the ports that a service outside the stack publishes already. */
 function takenPorts(model: StackModel, stack: string, { services }: SwarmContents): StackRefusal[] {
   const taken = services
     .filter(({ Spec }) => stackOf(Spec) !== stack)
@@ -71,13 +71,13 @@ function takenPorts(model: StackModel, stack: string, { services }: SwarmContent
       if (published === undefined) return [];
       const isTaken = ({ PublishedPort, Protocol, PublishMode }: ApiPort): boolean => {
         if (PublishedPort !== published || Protocol !== protocol) return false;
-        // Two ports in host mode may be on different nodes.
+        // Two services can publish the same port if both use host mode, as their tasks may run on different nodes.
         return mode === 'ingress' || PublishMode !== 'host';
       };
-      const found = taken.find(({ port }) => isTaken(port));
-      if (!found) return [];
-      const holder = stackOf(found.owner);
-      const owner = `the service ${found.owner.Name}${holder === undefined ? '' : ` of the stack ${holder}`}`;
+      const conflict = taken.find(({ port }) => isTaken(port));
+      if (!conflict) return [];
+      const holder = stackOf(conflict.owner);
+      const owner = `the service ${conflict.owner.Name}${holder === undefined ? '' : ` of the stack ${holder}`}`;
       const message = `${published}/${protocol} is already published by ${owner}; publish another port, or free this one first`;
       return [{ path: ['services', name, 'ports'], message, holder }];
     }),
@@ -113,7 +113,7 @@ export function waitingServices(
 interface Stranded {
   name: string;
   constraints: readonly string[];
-  /** Lists matching nodes that accept no tasks; undefined if there are none. */
+  /** A message that names the matching nodes, none of which accepts tasks; undefined if no node matches. */
   idle?: string;
   /**
    * True if this shouldn't stop the deployment: a node was drained or paused on purpose, or the service has run there
@@ -168,8 +168,8 @@ function networkRefusals(model: StackModel, stack: string, { networks }: SwarmCo
     });
   const overlapping = own.flatMap(({ Name, IPAM }) =>
     (IPAM?.Config ?? []).flatMap(({ Subnet }) => {
-      const others = inSwarm.filter((network) => network.Name !== Name && hasSubnet(network, Subnet));
-      return others.map((other) => ({
+      const conflicting = inSwarm.filter((network) => network.Name !== Name && hasSubnet(network, Subnet));
+      return conflicting.map((other) => ({
         path: ['networks', keyOf(Name), 'ipam'],
         message: `${Subnet} overlaps the network ${other.Name}; use another subnet`,
         holder: stackOf(other),
@@ -177,10 +177,10 @@ function networkRefusals(model: StackModel, stack: string, { networks }: SwarmCo
     }),
   );
   const foreign = own.flatMap(({ Name }) => {
-    const found = inSwarm.find((network) => network.Name === Name && stackOf(network) !== stack);
-    if (!found) return [];
+    const namesake = inSwarm.find((network) => network.Name === Name && stackOf(network) !== stack);
+    if (!namesake) return [];
     const message = `a network ${Name} already exists outside this stack`;
-    return [{ path: ['networks', keyOf(Name)], message, holder: stackOf(found) }];
+    return [{ path: ['networks', keyOf(Name)], message, holder: stackOf(namesake) }];
   });
   return [...missing, ...foreign, ...overlapping];
 }

@@ -1,4 +1,7 @@
-/** Decides what `rollback` returns to, and what it changes for that. */
+/**
+ * Decides to which release the command `rollback` returns, and what it changes for that. It changes only services.
+ * Firewall rules, sites and the nodes of volumes stay as they are, so the earlier specs are adapted to them.
+ */
 import { isUserDefined } from '../../compose/swarm-spec';
 import type { ApiMount, ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { type Exposure, isOpenToAll, portName, runningPorts, type ServicePort } from '../../hosts/published-ports';
@@ -46,7 +49,10 @@ export function releaseBefore(
   return history.releases.find(({ number }) => number === current?.previous);
 }
 
-/** True if a rollback may have left a service of the current release with the image of a later one. */
+/**
+ * True if a service of the current release may still run the image of a later release. A rollback leaves a service with
+ * data on its newer image (downgrades.ts).
+ */
 export function mayHaveStayed(spec: ServiceSpec, { releases, rolledBackTo = Infinity }: History): boolean {
   const later = releases.flatMap(({ number, services }) => (number > rolledBackTo ? services : []));
   return later.some((other) => other.Name === spec.Name && changesImageOnData(other, spec));
@@ -99,25 +105,22 @@ export function planRollback(
   // If a service was removed by hand, the firewall still has the rules for its ports.
   const withPortRules = [...all, ...stack.released.filter(({ Name }) => !running.has(Name))];
   const isOpen = openPorts(withPortRules);
-  const recorded = release.services
+  const ofRelease = release.services
     .filter(({ Mode }) => !isJob(Mode))
-    .map((spec) =>
-      withMovedPorts(
-        spec,
-        withPortRules.find(({ Name }) => Name === spec.Name),
-        release,
-        isOpen,
-      ),
-    );
-  const wanted = recorded.map((spec) => specToReturnTo(spec, running.get(spec.Name)?.Spec, stack, isOpen));
+    .map((spec) => {
+      const present = withPortRules.find(({ Name }) => Name === spec.Name);
+      return withMovedPorts(spec, present, release, isOpen);
+    });
+  const wanted = ofRelease.map((spec) => specToReturnTo(spec, running.get(spec.Name)?.Spec, stack, isOpen));
   const specs = wanted.filter(
     (spec) => !staying.includes(spec.Name) && changeOf(running.get(spec.Name), spec, networkNames) !== 'keep',
   );
-  const later = all.filter(({ Name, Mode }) => !isJob(Mode) && !recorded.some((spec) => spec.Name === Name));
-  // A newer service with data stays, as only the service records which node has the data.
-  const withData = later.filter((spec) => dataVolumes(spec, all).length > 0);
-  const removed = later.filter((spec) => !withData.includes(spec)).map(({ Name }) => Name);
-  const closed = recorded.flatMap((spec) =>
+  const addedSince = all.filter(({ Name, Mode }) => !isJob(Mode) && !ofRelease.some((spec) => spec.Name === Name));
+  // Services that were added since the release are removed. One with data stays, as only the service records which
+  // node has the data.
+  const withData = addedSince.filter((spec) => dataVolumes(spec, all).length > 0);
+  const removed = addedSince.filter((spec) => !withData.includes(spec)).map(({ Name }) => Name);
+  const closedPortWarnings = ofRelease.flatMap((spec) =>
     (spec.EndpointSpec?.Ports ?? [])
       .filter((port) => !isOpen(spec, port))
       .map(
@@ -126,9 +129,10 @@ export function planRollback(
       ),
   );
   const orphaned = stack.routes.filter(({ service }) => removed.includes(service));
-  // A site that was added together with its service may lose that service. But if the service was only renamed, the
-  // site has to keep working, and only `up` can change its route.
-  const hasFormerService = recorded.some(({ Name }) => !withPortRules.some((spec) => spec.Name === Name));
+  // A site that loses its service only gets a warning if both were added since the release. But if the release has a
+  // service that is gone today, the site's service may be that one under a new name. Then the rollback is refused, as
+  // the site has to keep working, and only `up` can change its route.
+  const hasFormerService = ofRelease.some(({ Name }) => !withPortRules.some((spec) => spec.Name === Name));
   const renamed = hasFormerService ? orphaned : [];
   return {
     specs,
@@ -140,7 +144,7 @@ export function planRollback(
     warnings: [
       ...withData.map(({ Name }) => `${Name} was added after that release, but keeps running because it has data`),
       ...staying.map(keepsImageNotice),
-      ...closed,
+      ...closedPortWarnings,
       ...orphaned.map(describeOrphan),
     ],
     exposed: specs.flatMap((spec) => exposedPorts(spec, release, withPortRules, exposure)),
@@ -149,8 +153,8 @@ export function planRollback(
 }
 
 /**
- * Combines a service's spec from a release with the settings that a rollback leaves alone. For example, `db` gets its earlier
- * variables back, but keeps today's pin, kept mounts and firewall rules.
+ * Combines a service's spec from a release with the settings that a rollback leaves alone. For example, `db` gets its
+ * earlier variables back, but keeps today's pin, kept mounts and firewall rules.
  * @param now undefined if the service has to be created again
  */
 function specToReturnTo(
@@ -160,9 +164,9 @@ function specToReturnTo(
   isOpen: ReturnType<typeof openPorts>,
 ): ServiceSpec {
   let spec = released;
-  // The engines' defaults may have changed since the release.
+  // Keeps today's log limit, as the engines' defaults may have changed since the release.
   if (now && !hasOwnLogging(now)) spec = withLogLimitOf(now, spec);
-  // An external config or secret may have been created again under the same name.
+  // Looks the ids up again, as an external config or secret may have been created again under the same name.
   spec = withFileIds(withoutMarks(spec), stack);
   spec = withPorts(spec, (port) => isOpen(released, port));
   if (!now) {
@@ -180,7 +184,10 @@ function describeOrphan(route: LabelledRoute): string {
   return `${urlOf(route)} leads to ${route.service}, which the release doesn’t have`;
 }
 
-/** Lists the mounts that keep an image's `VOLUME`s, including those that `mounts` calls data. Earlier releases get them too. */
+/**
+ * Lists the mounts that keep the files of an image's `VOLUME`s: the kept mounts, and the volumes for the paths that the
+ * stack's setting `mounts` calls `data`. The service keeps them in a rollback, even if the earlier release had none.
+ */
 function lastingMounts(spec: ServiceSpec): ApiMount[] {
   return mountsIn(spec).filter(
     (mount) => keptMounts(spec).includes(mount) || mount.Source === ownVolume(spec, mount.Target),
@@ -212,8 +219,10 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
 }
 
 /**
- * Keeps the current order of an update. Returning to a release from before `startFirst` then causes no downtime, and a
- * service with data that stops first gets no second writer.
+ * Returns the earlier spec with today's order of updates, in two cases:
+ * - A service with data stops first today, but started first in the release. It would otherwise get a second writer.
+ * - A service starts first today, and the release has no `update_config`. The rollback then causes no downtime. That
+ *   doesn't apply to a service with data, or with a limit of replicas per node.
  */
 function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const { UpdateConfig, RollbackConfig } = now;
@@ -221,7 +230,7 @@ function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const mustRunAlone = hasData(spec) || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
   const keepsStartFirst = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
   if (!keepsStartFirst) return spec;
-  // Swarm fills in `pause`, with which a failed rollback wouldn't be undone.
+  // Drops the action `pause`, which swarm fills in by default. With it, a failed rollback wouldn't be undone.
   const FailureAction = UpdateConfig.FailureAction === 'pause' ? undefined : UpdateConfig.FailureAction;
   return { ...spec, UpdateConfig: { ...UpdateConfig, FailureAction }, RollbackConfig };
 }
@@ -250,7 +259,8 @@ function withMovedPorts(
 ): ServiceSpec {
   const wasPublished = openPorts(release.services);
   const added = (now?.EndpointSpec?.Ports ?? []).filter((port) => !wasPublished(spec, port));
-  // Among several ports, only the container's port tells which is which. A wrong guess could open a private one.
+  // A service's only port is matched in any case. Several ports are only matched by their ports in the container, as a
+  // wrong guess could open a private one.
   const hasOnePort = [spec, now].every((one) => one?.EndpointSpec?.Ports?.length === 1);
   const successorOf = ({ TargetPort, Protocol }: ApiPort): ApiPort | undefined => {
     const index = added.findIndex(
@@ -264,8 +274,8 @@ function withMovedPorts(
 }
 
 /**
- * Describes each port of a container that a rollback would open to all, although it was private in the release. For example,
- * the release had 8080:80 closed to strangers, and 8080 is open today.
+ * Describes each port of a container that a rollback would open to all, although it was private in the release. For
+ * example, the release had 8080:80 closed to strangers, and 8080 is open today.
  * @param running the services as they are now
  */
 function exposedPorts(
@@ -276,18 +286,19 @@ function exposedPorts(
 ): string[] {
   const portsAmong = (specs: readonly ServiceSpec[]): ServicePort[] =>
     runningPorts(specs.filter(({ Name }) => Name === spec.Name).map((Spec) => ({ Spec })));
-  const [then, now] = [portsAmong(release.services), portsAmong(running)];
+  const [inRelease, today] = [portsAmong(release.services), portsAmong(running)];
   const isExposed = (port: ServicePort): boolean => {
     const hasNumber = (other: ServicePort): boolean => portName(other) === portName(port);
     const hasTarget = ({ target, protocol }: ServicePort): boolean =>
       target === port.target && protocol === port.protocol;
     if (!isOpenToAll(ports.find(hasNumber) ?? port, rules)) return false;
-    const isAsToday = now.some((other) => hasNumber(other) && hasTarget(other));
-    return then.filter(hasTarget).every((earlier) => {
-      if (release.privatePorts) return release.privatePorts.includes(portName(earlier));
-      // The release doesn't say which ports were private, so only a port that is the same today passes.
-      return !(hasNumber(earlier) && isAsToday);
-    });
+    const earlierPorts = inRelease.filter(hasTarget);
+    const { privatePorts } = release;
+    if (privatePorts) return earlierPorts.every((earlier) => privatePorts.includes(portName(earlier)));
+    // The release doesn't say which ports were private. So a port only passes if it was published in the same way in
+    // the release as it is today.
+    const isAsToday = today.some((other) => hasNumber(other) && hasTarget(other));
+    return !(isAsToday && earlierPorts.some(hasNumber));
   };
   const was = release.privatePorts ? 'was' : 'may have been';
   return portsAmong([spec])

@@ -1,4 +1,4 @@
-/** Tells of the scaling by hand that a release undoes. Without a refresh, no preview knows of it. */
+/** Warns when a release undoes a `docker service scale`. A preview can't show that without a refresh. */
 import type { ServiceSpec } from '../../docker/types';
 import { withFix } from '../../errors';
 import type { Notice } from '../data/refusals';
@@ -15,7 +15,7 @@ export function describeUndoneScaling(
   { swarm, history }: Pick<ReleaseObservation, 'swarm' | 'history'>,
 ): Notice[] {
   const running = runningSpecsOf(wanted, swarm);
-  // That is how `off` leaves a stack.
+  // No warning if no service has replicas, as that is how the command `off` leaves a stack.
   if (running.every((spec) => !replicasOf(spec))) return [];
   const notices: Notice[] = [];
   for (const { Name } of wanted.specs) {
@@ -30,7 +30,10 @@ export function describeUndoneScaling(
   return notices;
 }
 
-/** Looks through the stops of interrupted commands. @returns undefined for a global service and a job */
+/**
+ * Returns the number of replicas; for a service that an interrupted command has left stopped, the number before that
+ * stop. Returns undefined for a global service and a job.
+ */
 function replicasOf(spec: ServiceSpec | undefined): number | undefined {
   if (!spec?.Mode.Replicated) return undefined;
   return replicasBeforeStop(spec) ?? withoutUpdateStop(reattached(spec)).Mode.Replicated?.Replicas;

@@ -14,29 +14,32 @@ import { isAmong } from './unused-ports';
 /** A path of a site, and the port of the service behind it. */
 export type SiteRoute = Pick<LabelledRoute, 'name' | 'path' | 'service' | 'port'>;
 
-/** The HTTP status of a GET, or why it has no status. `ok`: the server is there, but has sent no status. */
+/** The HTTP status of a GET, or why there is none. `ok` means that the connection succeeded, but no status came. */
 export type Answer = number | ConnectionResult;
 
 /** What was seen in one task. */
 export interface ServerReading extends TaskSockets {
   /** Its address in the routing mesh. Default: none. */
   meshAddress?: string;
-  /** True if its main process has a socket, as a database without a port has once it has replaced its entrypoint. */
+  /**
+   * True if its main process has a socket. That shows that a database without a TCP port has finished its set-up, as
+   * its server has then replaced the entrypoint script.
+   */
   hasOwnSocket?: true;
   /** By {@link urlOf}. A route is missing if the request couldn't be made. */
   answers: ReadonlyMap<string, Answer>;
 }
 
-/** Each request starts processes on the node. */
+/** The most routes that are tried for one service, as each request starts processes on the node. */
 const MAX_ROUTES = 10;
 
 /** Returns the routes on which to try a service; one for each of its ports comes first. */
 export function routesTo(service: string, routes: readonly SiteRoute[]): SiteRoute[] {
-  const own = routes
+  const ofService = routes
     .filter((route) => route.service === service)
     .sort((one, other) => compareNames(urlOf(one), urlOf(other)));
-  const firstOfPorts = [...grouped(own, ({ port }) => String(port)).values()].map(([first]) => first);
-  return [...new Set([...firstOfPorts, ...own])].slice(0, MAX_ROUTES);
+  const firstOfPorts = [...grouped(ofService, ({ port }) => String(port)).values()].map(([first]) => first);
+  return [...new Set([...firstOfPorts, ...ofService])].slice(0, MAX_ROUTES);
 }
 
 export function urlOf({ name, path }: SiteRoute): string {
@@ -63,7 +66,8 @@ export function urlsInMaintenance({ answers }: ServerReading): string[] {
 }
 
 /**
- * Returns undefined if the server works.
+ * Returns the first fault of a task's server, or undefined if it works. A fault of its published ports comes before the
+ * faults of its sites.
  * @param worked the URLs that have worked before. Only they have to work now
  * @param optionalPorts ids of the ports that need not answer
  */
@@ -80,6 +84,7 @@ export function serverFault(
   return portFault(service, reading, optionalPorts) ?? ofSites[0];
 }
 
+/** Returns a fault if the service has to answer at a published TCP port, but its task doesn't listen for it. */
 function portFault(
   service: ApiService,
   { listeners, meshAddress }: ServerReading,
@@ -90,8 +95,10 @@ function portFault(
   const port = all.find((one) => one.protocol === 'tcp' && !isAmong(one, optionalPorts));
   if (!port) return undefined;
   const isInMesh = meshAddress !== undefined && all.every(({ mode }) => mode !== 'host');
+  // Behind the routing mesh, only a listener on all addresses, or on the task's address in the mesh, gets connections.
   const reachable = listeners.filter(({ address = meshAddress }) => !isInMesh || address === meshAddress);
   if (unusedPort({ ...port, all }, reachable)?.state !== 'broken') return undefined;
+  // If there is no cause once all listeners count, the server listens on the right port, but on the wrong address.
   const { cause, fix = '' } = unusedPort({ ...port, all }, listeners) ?? {};
   const fault = cause === undefined ? onOneAddress(port.target) : { cause, fix };
   return { ...fault, cause: `nothing answers at port ${portName(port)}: ${fault.cause}` };
@@ -106,7 +113,7 @@ export function routeFault(route: SiteRoute, reading: ServerReading): Cause | un
   return { cause: `${urlOf(route)} gets no answer from ${targetOf(route)}: ${cause}`, fix };
 }
 
-/** Returns undefined unless a site has worked before, and its server now answers with an error. */
+/** Returns a fault if a site has worked before, and its server now answers with an error or without a status. */
 export function siteError(
   route: SiteRoute,
   { answers }: ServerReading,

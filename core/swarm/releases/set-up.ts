@@ -23,17 +23,22 @@ export function findNewDatabases(specs: readonly ServiceSpec[], inventory: Inven
   for (const spec of specs) {
     const folders = databaseFolders(spec, inventory);
     if (folders.length === 0 || !folders.every(mayBeEmpty)) continue;
-    const around = writtenPlaces([spec], inventory).filter(
+    const enclosing = writtenPlaces([spec], inventory).filter(
       (place) => mayBeEmpty(place) && folders.some((folder) => isWithinPlace(folder, place)),
     );
-    const places = around.filter((place) => !around.some((other) => other !== place && isWithinPlace(place, other)));
+    const isOutermost = (place: Place): boolean =>
+      !enclosing.some((other) => other !== place && isWithinPlace(place, other));
+    const places = enclosing.filter(isOutermost);
     databases.push({ service: spec.Name, folders, places });
   }
-  // If two services write to a folder, it is unknown which of them is the database.
+  // Two services that write to the same folder are both left out, as it is unknown which of them is the database.
   return databases.filter((one) => !databases.some((other) => other !== one && shareFiles(one.folders, other.folders)));
 }
 
-/** Lists the folders in which an image sets up its database. None for another command of that image, such as a dump. */
+/**
+ * Lists the folders in which a service's image sets up its database. There are none if the service runs another command
+ * of that image, such as a dump.
+ */
 export function databaseFolders(spec: ServiceSpec, inventory: Inventory): Place[] {
   const workload = workloadOf(spec, inventory);
   const declared = commandOf(spec.TaskTemplate);
@@ -47,7 +52,7 @@ export function databaseFolders(spec: ServiceSpec, inventory: Inventory): Place[
 export interface SetUpEvidence {
   listens: boolean;
   hasEnded: boolean;
-  /** Of the database's folders. */
+  /** What the node has in each of the database's folders. */
   contents: readonly Content[];
   /** True if the files may be the work of a later task. */
   isAmbiguous: boolean;
@@ -55,7 +60,14 @@ export interface SetUpEvidence {
   seconds: number;
 }
 
-/** After `wrote nothing`, the next task is the first. */
+/**
+ * - `finished`: the database listens.
+ * - `under way`: its first task still runs.
+ * - `cut short`: the task has written files, and has ended without listening.
+ * - `wrote nothing`: the task has ended without a file, so the next task counts as the first.
+ * - `not followed`: the task isn't watched any longer, for example because it has written no file in time.
+ * - `unknown`: the task has ended, and it can't be told whether it has written files.
+ */
 export type SetUpState = 'finished' | 'under way' | 'cut short' | 'wrote nothing' | 'not followed' | 'unknown';
 
 /** A database writes its first file within seconds. */
@@ -70,9 +82,12 @@ export function judgeSetUp({ listens, hasEnded, contents, isAmbiguous, seconds }
   return seconds > FIRST_FILE_SECONDS ? 'not followed' : 'under way';
 }
 
-/** The usual advice for a crash names the service's log, which goes with the service. */
+/**
+ * Describes a first task that has ended during the set-up. Unlike the usual advice for a crash, the fix doesn't point
+ * to the service's log, which is removed with the service.
+ */
 export function describeEarlyEnd(task: ApiTask): Cause {
-  // A restart of Docker or of the node also ends a task as failed.
+  // The task was stopped from outside, for example by a restart of Docker or of the node.
   if (!isCrash(task) && !isComplete(task))
     return { cause: 'it was stopped during its first start', fix: HALF_SET_UP_FIX };
   const [ending, fix] = wasKilled(task)

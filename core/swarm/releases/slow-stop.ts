@@ -1,7 +1,7 @@
 /**
- * Decides which services are stopped before their tasks are replaced. In the order stop-first, swarm starts the new task
- * after a minute, even if the old one is still stopping (swarmkit restart.go, defaultOldTaskTimeout; issue 3274). The
- * other reason for a stop is in ../services/mesh-ports.ts.
+ * Decides which services are stopped before their tasks are replaced. In the order stop-first, swarm starts the new
+ * task after a minute, even if the old one is still stopping (swarmkit restart.go, defaultOldTaskTimeout; issue 3274).
+ * The other reason for a stop is in ../services/mesh-ports.ts.
  */
 import { type ApiService, NANOSECONDS_PER_SECOND, type ServiceSpec, type TaskSpec } from '../../docker/types';
 import { volumeMounts } from '../data/volumes/local';
@@ -19,8 +19,8 @@ import { storageOf } from '../specs';
 export const DEFAULT_GRACE_SECONDS = 10;
 
 /**
- * The longest `stop_grace_period` that fits into swarm's minute. The rest is for the two seconds in which Docker takes a
- * task off the load balancer, for the kill, and for the node's report.
+ * The longest `stop_grace_period` that fits into swarm's minute. The rest is for the two seconds in which Docker takes
+ * a task off the load balancer, for the kill, and for the node's report.
  */
 export const LONGEST_SAFE_GRACE_SECONDS = 50;
 
@@ -45,9 +45,9 @@ export function mustStopBeforeUpdate(from: ServiceSpec, to: ServiceSpec): boolea
  * True if swarm may start a task of `to` while its predecessor is still stopping. The grace period of `to` counts
  * too, as swarm may roll the update back.
  *
- * Swarm can't hold back the successor of one task among several, so all of them are stopped. That is only done if they
- * would all stop anyway, or if a successor gets the data of its old task. Other replicas keep their rolling update: in it,
- * old and new tasks run side by side in any case.
+ * Swarm can't delay the successor of a single task, so the only remedy is to stop all tasks of the service. This
+ * therefore only returns true if they would all stop anyway, or if a new task gets the data of its old one. Any other
+ * service keeps its rolling update, in which old and new tasks run side by side in any case.
  */
 function mayOverlap(from: ServiceSpec, to: ServiceSpec): boolean {
   if (isAnyJob(from) || isAnyJob(to) || !stopsFirst(to) || to.Mode.Replicated?.Replicas === 0) return false;
@@ -64,19 +64,21 @@ export function replacesTasks(
   { tasks, nodes }: Pick<SwarmSnapshot, 'tasks' | 'nodes'>,
 ): boolean {
   const { ID, Spec } = service;
-  const own = unfinished(tasks, nodes).filter(({ ServiceID }) => ServiceID === ID);
-  if (startsNoTasks(Spec) || changesMode(Spec, next) || canonical(Spec.EndpointSpec) !== canonical(next.EndpointSpec))
-    return own.length > 0;
+  const liveTasks = unfinished(tasks, nodes).filter(({ ServiceID }) => ServiceID === ID);
+  const replacesAll =
+    startsNoTasks(Spec) || changesMode(Spec, next) || canonical(Spec.EndpointSpec) !== canonical(next.EndpointSpec);
+  if (replacesAll) return liveTasks.length > 0;
   const constraints = next.TaskTemplate.Placement?.Constraints ?? [];
   const fitting = new Set(nodes.filter((node) => matchesConstraints(node, constraints)).map((node) => node.ID));
-  // The task of a global service ends without a successor if its node no longer fits.
+  // A task moves if its node no longer fits. A global service's task doesn't count, as it ends without a successor.
   const moves = (nodeId = ''): boolean => !isGlobal(next.Mode) && !fitting.has(nodeId);
-  return own.filter(isWanted).some((task) => !isCurrent(task, { ...service, Spec: next }) || moves(task.NodeID));
+  return liveTasks.filter(isWanted).some((task) => !isCurrent(task, { ...service, Spec: next }) || moves(task.NodeID));
 }
 
 /**
- * Lists the services to stop before a node is drained, including those that an interrupted drain has stopped. A pinned
- * service needs no stop, as its new task waits for the node.
+ * Lists the services to stop before a node is drained: those with a slow task there, whose successor must not run
+ * beside it. A pinned service needs no stop, as its new task waits for the node. The list includes the services that an
+ * interrupted drain has stopped already.
  */
 export function servicesToStopForDrain({ services, tasks, nodes }: SwarmSnapshot, nodeId: string): ApiService[] {
   const slow = unfinished(tasks, nodes).filter(
@@ -106,11 +108,11 @@ function mostTasksOf({ Mode }: ServiceSpec): number {
 
 /** True if the service writes to a local volume or a folder of its node. */
 function hasDataOnNode(spec: ServiceSpec): boolean {
-  const writesToFolder = storageOf(spec.TaskTemplate).some((place) => place.startsWith('bind '));
+  const writesToFolder = storageOf(spec.TaskTemplate).some((storage) => storage.startsWith('bind '));
   return writesToFolder || volumeMounts(spec).some(({ isLocal, isWritable }) => isLocal && isWritable);
 }
 
 /** True if the name of a volume or folder is a template, such as `data-{{.Task.Slot}}`. */
 function hasVolumePerTask({ TaskTemplate }: ServiceSpec): boolean {
-  return storageOf(TaskTemplate).some((place) => place.includes('{{'));
+  return storageOf(TaskTemplate).some((storage) => storage.includes('{{'));
 }

@@ -1,4 +1,7 @@
-/** Finds the services of a release whose tasks can't start: no node has room for them, or a path that they mount. */
+/**
+ * Finds the services of a release whose tasks can't start, before anything is changed: no node has room for their
+ * reservations, or the nodes lack a path that they mount.
+ */
 import type { ApiMount, ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { listFirst } from '../../text/list-first';
 import type { Cause } from '../cause';
@@ -33,7 +36,8 @@ export interface Obstacle extends Cause {
 }
 
 /**
- * Returns nothing for a service without replicas, and for one that waits for its nodes.
+ * Works out on which nodes a service may start tasks, and on which its old tasks stop first. Returns a list with one
+ * entry, or an empty list for a service without replicas, and for one whose nodes take no tasks.
  * @param staysWithData true if the service is pinned or held where it has run
  */
 export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: boolean): Start[] {
@@ -48,7 +52,7 @@ export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: 
   return [{ spec, nodes, stopsOn: stops ? nodesRunning(running, swarm) : [] }];
 }
 
-/** A dead node's tasks don't count, although swarm still lists them as running. */
+/** Lists the Ready nodes that run a task of a service. Swarm still lists the tasks of a dead node as running. */
 export function nodesRunning({ ID }: ApiService, { tasks, nodes }: SwarmSnapshot): ApiNode[] {
   const running = tasks.filter(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
   return nodes.filter((node) => isReady(node) && running.some(({ NodeID }) => NodeID === node.ID));
@@ -102,7 +106,7 @@ export function unmetReservations(
   const obstacles: Obstacle[] = [];
   for (const start of starts) {
     const { spec } = start;
-    // A job may run before the other services start.
+    // For a job, only the services that stay as they are take room, as it may run before the others start.
     const othersOn = (node: ApiNode): ServiceSpec[] =>
       isAnyJob(spec) ? load(node).filter(stays) : certainOn(node).filter((other) => other !== spec);
     for (const resource of RESOURCES) {
@@ -113,7 +117,10 @@ export function unmetReservations(
   return obstacles;
 }
 
-/** Returns undefined if the nodes have enough of a resource. @param othersOn lists a spec for each other task of a node */
+/**
+ * Returns undefined if the nodes have enough of a resource.
+ * @param othersOn lists a spec for each other task of a node
+ */
 function describeLackOfRoom(
   { spec, nodes }: Start,
   { key, text }: (typeof RESOURCES)[number],
@@ -124,11 +131,11 @@ function describeLackOfRoom(
   if (size === 0) return undefined;
   const freeOn = (node: ApiNode): number => {
     const total = node.Description.Resources?.[key] ?? Infinity;
-    const free = othersOn(node).reduce((left, other) => left - reserved(other), total);
+    const free = othersOn(node).reduce((rest, other) => rest - reserved(other), total);
     return Math.max(free, 0);
   };
-  const places = nodes.map((node) => Math.floor(freeOn(node) / size));
-  if (hasRoom(spec, places)) return undefined;
+  const capacities = nodes.map((node) => Math.floor(freeOn(node) / size));
+  if (hasRoom(spec, capacities)) return undefined;
   const rooms = nodes
     .toSorted((one, other) => compareNames(nameOf(one), nameOf(other)))
     .map((node) => `${text(freeOn(node))} on ${nameOf(node)}`);
@@ -137,10 +144,10 @@ function describeLackOfRoom(
 
 const MAX_NAMED = 5;
 
-/** @param places number of tasks for which each node has room */
-function hasRoom(spec: ServiceSpec, places: readonly number[]): boolean {
-  if (isGlobal(spec.Mode)) return !places.includes(0);
-  return places.reduce((sum, one) => sum + one) >= replicasOf(spec);
+/** @param capacities number of tasks for which each node has room */
+function hasRoom(spec: ServiceSpec, capacities: readonly number[]): boolean {
+  if (isGlobal(spec.Mode)) return !capacities.includes(0);
+  return capacities.reduce((sum, capacity) => sum + capacity) >= replicasOf(spec);
 }
 
 function describeReplicas(spec: ServiceSpec): string {
@@ -149,8 +156,9 @@ function describeReplicas(spec: ServiceSpec): string {
 }
 
 /**
- * Lists the paths that a node must have for a task.
- * @param all the services of the stack. One that writes to a folder may create the paths below it
+ * Lists the paths that a node must have for a task. A path below a folder that another service writes to is left out,
+ * as that service may create it.
+ * @param all the services of the stack
  */
 export function requiredPaths(spec: ServiceSpec, all: readonly ServiceSpec[]): string[] {
   const written = all.flatMap((other) =>
@@ -170,19 +178,22 @@ function pathsOf(mounts: readonly ApiMount[]): string[] {
 }
 
 /**
- * If only some nodes lack a path, swarm tries another node. That is too late for a service that has stopped by then.
- * @param lacks false if it is unknown
+ * Reports each mounted path that all of a service's nodes lack. If only some nodes lack it, swarm tries another node.
+ * That doesn't help a global service, and is too late for a service that has stopped by then, so for these two a single
+ * such node is reported.
+ * @param lacks returns false if it is unknown whether the node has the path
  */
 function missingPaths(
   { spec, nodes, stopsOn }: Start,
   paths: readonly string[],
   lacks: (node: ApiNode, path: string) => boolean,
 ): Obstacle[] {
-  // A pin leads the service to the node with its folder.
+  // A service that will be pinned to its folders or other node storage doesn't need the path on every node.
   const needsAll = isGlobal(spec.Mode) || (stopsOn.length > 0 && nodeStorageOf(spec).length === 0);
   return paths.flatMap((path) => {
     const lacking = nodes.filter((node) => lacks(node, path));
-    if (lacking.length < (needsAll ? 1 : nodes.length)) return [];
+    const isBlocked = needsAll ? lacking.length > 0 : lacking.length === nodes.length;
+    if (!isBlocked) return [];
     return {
       service: spec.Name,
       cause: `it mounts ${path}, which does not exist on ${nodesText(lacking)}`,

@@ -1,4 +1,7 @@
-/** Compares the old and the new tasks of each replica during an update. */
+/**
+ * Compares the old and the new tasks of each replica while swarm updates a service, to decide whether a failing update
+ * can be taken back early. A "successor" is the new task that replaces a replica's old one.
+ */
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { placesOf } from '../services/rollout/failure-signs';
 import { isCurrent, isEnded, isWanted } from '../services/tasks';
@@ -10,20 +13,26 @@ import type { SwarmSnapshot } from '../snapshot';
  */
 export function startingSuccessors(service: ApiService, { tasks, nodes }: SwarmSnapshot): ApiTask[] {
   const replicas = tasksByReplica(service, { tasks: tasks.filter(isWanted), nodes });
-  if ((service.Spec.UpdateConfig?.MaxFailureRatio ?? 0) * replicas.length >= 1) return [];
+  const toleratesOneFailure = (service.Spec.UpdateConfig?.MaxFailureRatio ?? 0) * replicas.length >= 1;
+  if (toleratesOneFailure) return [];
+  const isOldAndRunning = (task: ApiTask): boolean => !isCurrent(task, service) && task.Status.State === 'running';
+  const isNewAndStarting = (task: ApiTask): boolean => isCurrent(task, service) && task.Status.State === 'starting';
   return replicas
-    .filter((own) => own.some((task) => !isCurrent(task, service) && task.Status.State === 'running'))
-    .flatMap((own) => own.filter((task) => isCurrent(task, service) && task.Status.State === 'starting'));
+    .filter((replicaTasks) => replicaTasks.some(isOldAndRunning))
+    .flatMap((replicaTasks) => replicaTasks.filter(isNewAndStarting));
 }
 
-/** True if going back to `previous` would replace a running task, other than a new one between two crashes. */
+/**
+ * True if going back to `previous` would replace a task that works. A running new task doesn't count as working if its
+ * replica has already crashed in this update, as it may only be between two crashes.
+ */
 export function wouldReplaceWorkingTask(service: ApiService, previous: ServiceSpec, stack: SwarmSnapshot): boolean {
   const isNew = (task: ApiTask): boolean => isCurrent(task, service);
-  // An earlier attempt that was undone has had the same spec.
+  // Only crashes since the start of this update count, as an earlier attempt that was undone has had the same spec.
   const start = Date.parse(service.UpdateStatus?.StartedAt ?? service.UpdatedAt);
   const isCrash = (task: ApiTask): boolean => isNew(task) && isEnded(task) && Date.parse(task.CreatedAt) >= start;
   return tasksByReplica(service, stack)
-    .flatMap((own) => (own.some(isCrash) ? own.filter((task) => !isNew(task)) : own))
+    .flatMap((tasks) => (tasks.some(isCrash) ? tasks.filter((task) => !isNew(task)) : tasks))
     .filter((task) => isWanted(task) && task.Status.State === 'running')
     .some((task) => !isCurrent(task, { ...service, Spec: previous }));
 }
@@ -32,6 +41,6 @@ function tasksByReplica(
   service: ApiService,
   { tasks, nodes }: Omit<SwarmSnapshot, 'services'>,
 ): (readonly ApiTask[])[] {
-  const own = tasks.filter(({ ServiceID }) => ServiceID === service.ID);
-  return [...placesOf(service, own, new Map(nodes.map((node) => [node.ID, node]))).values()];
+  const serviceTasks = tasks.filter(({ ServiceID }) => ServiceID === service.ID);
+  return [...placesOf(service, serviceTasks, new Map(nodes.map((node) => [node.ID, node]))).values()];
 }

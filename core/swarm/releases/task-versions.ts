@@ -1,4 +1,7 @@
-/** Tells apart the tasks that one replica has had, for the labels of log lines. */
+/**
+ * Names the version of a task, such as `release 7`. The command `logs` labels its lines with it, to tell apart the
+ * tasks that one replica has had.
+ */
 import type { ApiTask, ServiceSpec } from '../../docker/types';
 import { grouped } from '../../records';
 import type { Release } from './history';
@@ -8,14 +11,16 @@ import { isSameVersion } from './undo';
 const ID_LENGTH = 6;
 
 /**
- * Returns `release 7` for the release that has started a task: the first with its settings that has ended after the task began.
- * A task that began later, as after a crash, gets the newest with its settings. A task of a failed release is named by its id.
+ * Returns the release that has started a task, such as `release 7`. Among the releases with the task's settings, that
+ * is the first one that was completed after the task was created. A task that was created after all of them, as after a
+ * crash, gets the newest. A task of a failed release matches none, and is named by its id.
  * @param releases of the task's stack, the newest first
  */
 export function versionOf(task: ApiTask, service: ServiceSpec, releases: readonly Release[]): string {
   const hasTask = (released: ServiceSpec): boolean => {
     if (released.Name !== service.Name) return false;
-    // A release has other forms of these than a task: names for ids, and the pins of its time.
+    // Networks and placement aren't compared: a release has the names of networks where a task has their ids, and the
+    // pins may have changed since.
     const { Networks, Placement } = released.TaskTemplate;
     return isSameVersion(released, { ...released, TaskTemplate: { ...task.Spec, Networks, Placement } });
   };
@@ -28,8 +33,8 @@ export function versionById(taskId: string): string {
   return `task ${taskId.slice(0, ID_LENGTH)}`;
 }
 
-/** True if a replica has tasks of several versions. Otherwise, its number says enough. */
+/** True if any replica has tasks of several versions. Otherwise, the replica's number is enough as a label. */
 export function hasMixedVersions(tasks: readonly { replica: string; version: string }[]): boolean {
   const replicas = [...grouped(tasks, ({ replica }) => replica).values()];
-  return replicas.some((own) => own.some(({ version }) => version !== own[0].version));
+  return replicas.some((ofReplica) => ofReplica.some(({ version }) => version !== ofReplica[0].version));
 }

@@ -1,4 +1,4 @@
-/** Decides which services a release touches. The guard for data only checks those. */
+/** Decides which services a release touches. Only their data is checked before the release. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { keptMounts, withKeptMounts } from '../data/volumes/kept-mounts';
 import { withoutMarks } from '../data/volumes/marks';
@@ -9,7 +9,9 @@ import { changeOf, updateFor } from './change';
 import { replacesTasks } from './slow-stop';
 import type { ReleaseObservation, WantedRelease } from './wanted';
 
-/** Lists the running services that a release concerns: those of its stack, or else its own. */
+/**
+ * Lists the running services of the release's stack. For a release without a stack, lists the services that it names.
+ */
 export function runningSpecsOf({ stack, specs }: WantedRelease, { services }: SwarmSnapshot): ServiceSpec[] {
   const running = services.map(({ Spec }) => Spec);
   if (stack === undefined) return running.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
@@ -32,7 +34,7 @@ export function touchedBy(
     if (purpose.replacedNetworks.some((network) => isConnected(running, network))) return true;
     return touchesTasks(running, spec, networkNames, swarm);
   };
-  // A service may have been removed by hand before it left the compose file.
+  // A recorded service that has left the compose file counts too, even if it was removed from the swarm by hand.
   const gone = recorded.filter((service) => !specs.some(({ Name }) => Name === service));
   return new Set([...specs.filter(isTouched).map(({ Name }) => Name), ...unwanted, ...gone]);
 }
@@ -45,12 +47,13 @@ function touchesTasks(
   snapshot: SwarmSnapshot,
 ): boolean {
   const isUp = snapshot.tasks.some(({ ServiceID, Status }) => ServiceID === running.ID && Status.State === 'running');
-  if (!isUp)
-    return !isAnyJob(spec) || changeOf({ ...running, Spec: withoutMarks(running.Spec) }, spec, networkNames) !== 'keep';
-  return (
-    running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas ||
-    getsNewTasks(running, spec, networkNames, snapshot)
-  );
+  if (!isUp) {
+    // A service without a running task always counts, but a job only if it changes, as it then runs again.
+    if (!isAnyJob(spec)) return true;
+    return changeOf({ ...running, Spec: withoutMarks(running.Spec) }, spec, networkNames) !== 'keep';
+  }
+  const isScaled = running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas;
+  return isScaled || getsNewTasks(running, spec, networkNames, snapshot);
 }
 
 /** True if a change to the declared `spec` replaces a task that runs. */

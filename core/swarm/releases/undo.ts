@@ -26,7 +26,10 @@ export interface FailedDeployment {
   downgrades: readonly string[];
   /** Names of the services whose previous version is in no release, and didn't work. */
   unproven: readonly string[];
-  /** Names of the services whose running task is setting up its data, may be converting it, or waits for that. */
+  /**
+   * Names of the services whose running task must not be interrupted: it is setting up its data, may be converting it,
+   * or waits for such a task.
+   */
   busy: readonly string[];
 }
 
@@ -58,7 +61,8 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
   const { services } = stack;
   const { updated, created, removed, failed, downgrades, busy } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
-  // A restart that swarm hasn't paused has to be undone, or it would go on to the other replicas.
+  // A failed restart stays as it is if swarm has paused it halfway. Without the pause it has to be undone, or it would
+  // go on to the other replicas.
   const paused = failing.filter((service) => {
     const previous = updated.get(service.ID);
     return previous && service.UpdateStatus?.State === 'paused' && isPartlyRestarted(service, previous, stack);
@@ -79,15 +83,18 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
   const returning = [...restored, ...reverted.flatMap(({ ID }) => updated.get(ID) ?? [])];
   const hasEarlierVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
   const discarded = removable.filter(({ ID, Spec }) => {
+    // A new service is always removed if a returning one needs its name, port or volume.
     if (returning.some((old) => excludes(Spec, old))) return true;
     if (!hasEarlierVersion || failed.has(ID) || isJob(Spec.Mode)) return false;
-    // It has replaced a service that doesn't come back, so the stack would be left with neither.
+    // It stays if it has replaced a service that doesn't come back, as the stack would be left with neither.
     return !removed.some((old) => excludes(Spec, old));
   });
   return { reverted, discarded, restored, upgraded, paused };
 }
 
-/** True if a failed service keeps its new version: its task must not be interrupted, or its `failure_action` says so. */
+/**
+ * True if a failed service keeps its new version: its task must not be interrupted, or its `failure_action` says so.
+ */
 function staysAfterFailure(service: ApiService, { busy, specs }: FailedDeployment): boolean {
   return busy.includes(service.Spec.Name) || failureActionOf(service, specs) !== 'rollback';
 }
@@ -118,12 +125,18 @@ function isRemovable(service: ApiService, deployment: FailedDeployment): boolean
   return removed.some((old) => sharesStorage(Spec, old)) && !downgrades.includes(Spec.Name);
 }
 
-/** @param specs those of the deployment, as swarm fills in `pause` */
+/**
+ * Returns the declared `failure_action` of a service; the default is `rollback`.
+ * @param specs the specs of the deployment. The running spec can't tell, as swarm fills in `pause` there
+ */
 function failureActionOf({ Spec }: ApiService, specs: readonly ServiceSpec[]): string {
   return specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback';
 }
 
-/** Undoing such a restart would bring no other version, and would replace working tasks while new ones fail. */
+/**
+ * True if an update is only a restart, and some of its new tasks work. Undoing it would bring no other version, and
+ * would replace those working tasks while new ones fail.
+ */
 function isPartlyRestarted(service: ApiService, previous: ServiceSpec, stack: SwarmSnapshot): boolean {
   return isSameVersion(previous, service.Spec) && wouldReplaceWorkingTask(service, previous, stack);
 }
@@ -134,12 +147,12 @@ export function canRollBackAtOnce(service: ApiService, specs: readonly ServiceSp
   if (!PreviousSpec || UpdateStatus?.State.startsWith('rollback')) return false;
   const willPause = (Spec.UpdateConfig?.FailureAction ?? 'pause') === 'pause';
   if (willPause && isPartlyRestarted(service, PreviousSpec, stack)) return false;
-  // A restart has no new version to keep.
+  // A restart also goes back with the action `pause`, as it has no new version to keep.
   const goesBack = failureActionOf(service, specs) === 'rollback' || (willPause && isSameVersion(PreviousSpec, Spec));
   return goesBack && canReturnAlone(service, stack.services) && !mustStopToReturn(service);
 }
 
-/** False if another service has a port or a volume of the previous version. */
+/** True if no other service has taken a port or a volume of the service's previous version. */
 export function canReturnAlone(
   { ID, Spec, PreviousSpec = Spec }: ApiService,
   services: readonly ApiService[],
@@ -147,12 +160,13 @@ export function canReturnAlone(
   return !services.some((other) => other.ID !== ID && excludes(PreviousSpec, other.Spec));
 }
 
+/** True if a service has to be stopped to get its previous spec back (slow-stop.ts), or that spec is a stopped one. */
 export function mustStopToReturn({ Spec, PreviousSpec = Spec }: ApiService): boolean {
   return isStoppedForUpdate(PreviousSpec) || mustStopBeforeUpdate(Spec, PreviousSpec);
 }
 
 export function sharesStorage(one: ServiceSpec, other: ServiceSpec): boolean {
-  return storageOf(one.TaskTemplate).some((place) => storageOf(other.TaskTemplate).includes(place));
+  return storageOf(one.TaskTemplate).some((storage) => storageOf(other.TaskTemplate).includes(storage));
 }
 
 /** True if the specs differ at most by a restart or a pin. */

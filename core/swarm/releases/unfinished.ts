@@ -1,6 +1,6 @@
 /**
- * The record of a deployment that has left something unfinished. Pulumi's state has no trace of a failed build, or of a node
- * that never joined. The record is a config of the swarm, so that `status` finds it in every checkout.
+ * The record of a deployment that has left something unfinished. Pulumi's state has no trace of a failed build, or of a
+ * node that never joined. The record is a config of the swarm, so that `status` finds it in every checkout.
  */
 import { randomUUID } from 'node:crypto';
 import { stripVTControlCharacters } from 'node:util';
@@ -22,7 +22,7 @@ export interface RecordedFailure extends Partial<Omit<FailureFacts, 'summary'>> 
 /** A resource that isn't as the last deployment has declared it. It has no failure if its change was never begun. */
 export interface UnfinishedStep extends Partial<RecordedFailure> {
   urn: string;
-  /** Of its own deployment, if that was before the last one. */
+  /** When the step was left unfinished. Only set if that was in an earlier deployment than the last one. */
   time?: string;
 }
 
@@ -75,15 +75,16 @@ export function withSteps(
 ): UnfinishedDeployment {
   const earlier = stored?.steps.map((step) => ({ time: stored.time, ...step })) ?? [];
   const kept = earlier.filter(({ urn }) => !steps.some((step) => step.urn === urn));
-  // A change that this deployment hasn't begun has still failed for its earlier cause.
+  // A step that this deployment hasn't begun has no error, so it keeps the error of its earlier failure.
   const withCause = (step: UnfinishedStep): UnfinishedStep =>
     [step, ...earlier].find(({ urn, error }) => urn === step.urn && error !== undefined) ?? step;
   return { time: new Date().toISOString(), steps: [...steps.map(withCause), ...kept] };
 }
 
 /**
- * Leaves out the steps from before a complete deployment. A plain `pulumi up` can't always remove them: after a bad edit is taken
- * back, it may have nothing to change, and contacts no machine.
+ * Returns the record without the steps that a later, complete deployment has settled; undefined if nothing remains. The
+ * stored record can have such steps: after a bad edit is taken back, a plain `pulumi up` may have nothing to change, so
+ * it contacts no machine and can't update the record.
  */
 export function stillUnfinished(
   stored: UnfinishedDeployment | undefined,

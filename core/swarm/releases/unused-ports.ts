@@ -1,6 +1,7 @@
 /**
- * Compose files often publish a port just in case, as for a debugger. A port that is closed to other machines, and has never
- * answered, need not answer.
+ * Decides which published ports need not answer when a release is judged. Compose files often publish a port just in
+ * case, as for a debugger. So a port is optional if the firewall closes it to other machines, and it has never
+ * answered.
  */
 import type { ServiceSpec } from '../../docker/types';
 import { portName, type PortRules, runningPorts, type ServicePort, sourcesOf } from '../../hosts/published-ports';
@@ -12,7 +13,7 @@ export function portId(port: ServicePort): string {
   return port.published === undefined ? `${port.service}:${port.target}/${port.protocol}` : portName(port);
 }
 
-/** Also finds a running port whose number swarm has chosen. */
+/** True if `ids` has the port. A running port whose number swarm has chosen also matches its id without that number. */
 export function isAmong(port: ServicePort, ids: readonly string[]): boolean {
   return ids.includes(portId(port)) || ids.includes(portId({ ...port, published: undefined }));
 }

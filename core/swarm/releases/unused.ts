@@ -16,7 +16,7 @@ const TASK_LABEL = 'com.docker.swarm.task.name';
 export interface ImageUse {
   /** The stack that has been deployed or removed. */
   stack: string;
-  /** Images that it has used. */
+  /** The images that the stack has used before. */
   former: readonly string[];
   /** Images of all services of the swarm, and of all kept releases. */
   needed: readonly string[];
@@ -29,7 +29,8 @@ export interface ImageUse {
 /** Lists the images of all services, and of the kept releases among `configs`. */
 export function neededImages(services: readonly ApiService[], configs: readonly ApiSwarmFile[]): string[] {
   const specs = [...services.map(({ Spec }) => Spec), ...configs.flatMap((one) => releaseIn(one)?.services ?? [])];
-  // Keeps previous images for `docker service rollback` only if they were built on the nodes: other images can be pulled.
+  // Keeps previous images for `docker service rollback` only if they were built on the nodes: other images can be
+  // pulled.
   const previous = services.map(({ Spec, PreviousSpec }) => imageOf(PreviousSpec ?? Spec)).filter(isBuiltOnNodes);
   return [...new Set([...specs.map(imageOf), ...previous])];
 }
@@ -51,10 +52,10 @@ export function unusedOn(
 ): { containers: string[]; images: string[] } {
   const ended = containers.filter((one) => isExitedTask(one) && one.Labels?.[STACK_LABEL] === use.stack);
   const unused = unusedImages({ images, containers }, ended, use);
-  const goingIds = new Set(unused.map(({ id }) => id));
-  const ofUnusedImages = containers.filter(({ ImageID }) => goingIds.has(ImageID));
-  const going = new Set([...ofUnusedImages, ...surplusContainers(ended, use)]);
-  return { containers: [...going].map(({ Id }) => Id), images: unused.flatMap(({ names }) => names) };
+  const unusedIds = new Set(unused.map(({ id }) => id));
+  const ofUnusedImages = containers.filter(({ ImageID }) => unusedIds.has(ImageID));
+  const toRemove = new Set([...ofUnusedImages, ...surplusContainers(ended, use)]);
+  return { containers: [...toRemove].map(({ Id }) => Id), images: unused.flatMap(({ names }) => names) };
 }
 
 interface UnusedImage {
@@ -93,7 +94,8 @@ function unusedImages(
     const wasPulledByStack = digests.some((digest) => pulled.has(digest)) && tags.every((tag) => pulled.has(tag));
     // A tag may point to a newer image by now, so a service with a digest needs only the image with that digest.
     const isNeeded = digests.some((digest) => needed.has(digest)) || tags.some((tag) => use.needed.includes(tag));
-    if (!wasPulledByStack || isNeeded || !users.every((container) => ended.includes(container))) continue;
+    const isUsedOnlyByEndedTasks = users.every((container) => ended.includes(container));
+    if (!wasPulledByStack || isNeeded || !isUsedOnlyByEndedTasks) continue;
     unused.push({ id: image.Id, names: [...tags, ...digests.filter((digest) => pulled.has(digest))] });
   }
   return unused;

@@ -19,12 +19,15 @@ export interface WantedRelease {
   agreements: Agreements;
   /** Undefined for a service that belongs to no stack. */
   stack: string | undefined;
+  /** How a refusal names this release, and the command that repeats it. */
   attempted: AttemptedChange;
   /** The services to apply, before they get the pins and mounts for their data. */
   specs: readonly ServiceSpec[];
   /** Names of services. Each wave starts when the earlier ones have converged. */
   waves: readonly (readonly string[])[];
-  /** Names of the services that are removed once the release has passed, or earlier if a new one can't run beside them. */
+  /**
+   * Names of the services that are removed once the release has passed, or earlier if a new one can't run beside them.
+   */
   unwanted: readonly string[];
   /** Names of the services whose tasks are replaced even without a change. */
   restarted: readonly string[];
@@ -45,7 +48,9 @@ export interface DeploymentPurpose {
   replacedNetworks: readonly ApiNetwork[];
   /** Why a service can't run until a node accepts tasks again, by its name in the compose file. */
   stranded: ReadonlyMap<string, string>;
-  /** The nodes that get no more built images, as they aren't declared, and the new images that they lack. */
+  /**
+   * The nodes that are in the swarm but no longer declared, and the newly built images, which they therefore don't get.
+   */
   leaving: { nodeIds: readonly string[]; images: readonly string[] };
 }
 
@@ -57,7 +62,7 @@ interface RollbackPurpose {
 
 interface RestartPurpose {
   kind: 'restart';
-  /** True if a service whose node takes no tasks is changed without a wait for its tasks. */
+  /** True if the restart doesn't wait for the new tasks of a service whose node takes no tasks. */
   mayWait: boolean;
 }
 
@@ -75,7 +80,7 @@ export interface ReleaseObservation {
   data?: StackData;
   /** The disks of all nodes. Absent unless the stack gets an external volume. */
   allDisks?: Disks;
-  /** Absent unless new pins depend on them. */
+  /** The volumes on each node. Absent unless new pins depend on them. */
   copies?: Copies;
   /** Why `copies` is absent although it is needed: a Ready node hasn't answered. It might have the data. */
   listingFailure?: FailureParts;
