@@ -39,7 +39,7 @@ export interface PortStatus {
 
 /**
  * Says who may reach each port, also those of services that the environment doesn't declare.
- * @param declared the stacks of the environment, which all have the same rules or none
+ * @param declared the stacks of the state. They have the same rules, but a stack whose release has failed keeps the old ones
  * @param localPorts the ports of 127.0.0.1 that lead to published TCP ports. Default: none
  */
 export function portStatuses(
@@ -52,12 +52,14 @@ export function portStatuses(
     const { major = 0, minor = 0 } = releaseOf(Description.Engine.EngineVersion) ?? {};
     return !isBefore([major, minor], MESH_OVER_IPV6);
   });
-  const rules = declared.find((stack) => stack.rules)?.rules;
+  const commonRules = declared.find((stack) => stack.rules)?.rules;
+  const rulesByPort = new Map(declared.flatMap(({ ports, rules }) => ports.map((port) => [portName(port), rules])));
   const declaredPorts = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
   // The ports that a service still publishes although its stack no longer declares them.
   const interim = snapshot.services.flatMap(({ Spec }) => interimPorts(Spec));
   const reachedBy = (port: ServicePort): string => {
     const declaredPort = declaredPorts.get(portName(port));
+    const rules = rulesByPort.get(portName(port)) ?? commonRules;
     // Such a port's old rule is still in force, but is unknown here: no stack in the state has that rule any more.
     if (!declaredPort && interim.some(({ PublishedPort }) => PublishedPort === port.published))
       return 'as before, until the proxies are deployed';

@@ -135,6 +135,12 @@ describe('the ports of a running swarm', () => {
     ]);
   });
 
+  it('keep their old rule while the release that removes them has failed', () => {
+    const failed = { ports: [port(8000)], rules: { ...rules, allow: [{ port: 8000 }] } };
+    const statuses = portStatuses({ services, nodes: [] }, [{ ports: [], rules }, failed]);
+    expect(statuses.find(({ port }) => port === '8000/tcp')?.reachedBy).toBe('anybody');
+  });
+
   it('may be open over IPv6 from Docker 29.8, unless the environment declares them', () => {
     const node = aNode({ name: 'node1' });
     node.Description.Engine.EngineVersion = '29.8.0';
