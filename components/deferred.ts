@@ -32,7 +32,7 @@ export function knownTexts(texts: Readonly<Record<string, pulumi.Input<string>>>
  * Converts a compose file that a program gives as an object into text for the parser, with a stand-in for each output.
  * `given` has the path of each stand-in. That path is also its name in `unknown`: `["services","web","image"]`.
  */
-export function ownText(specification: object): Required<Pick<ComposeFile, 'text' | 'given' | 'unknown'>> {
+export function textWithStandIns(specification: object): Required<Pick<ComposeFile, 'text' | 'given' | 'unknown'>> {
   const given: { name: string; path: Path }[] = [];
   const withStandIns = (value: unknown, path: Path): unknown => {
     if (isDeferred(value)) {

@@ -4,7 +4,7 @@
  */
 import type * as pulumi from '@pulumi/pulumi';
 import type { BackupSettings } from '../components/backups';
-import type { HostSettings, OwnSettings } from '../components/hosts';
+import type { HostSettings, PerHostSettings } from '../components/hosts';
 import type { MachineDeclaration } from '../components/machines';
 import type {
   ClusterArgs,
@@ -80,7 +80,7 @@ export interface ParsedEnvironment extends ApplicationSettings {
 }
 
 /** A node of the swarm and its machine. */
-export interface NodeSettings extends OwnSettings {
+export interface NodeSettings extends PerHostSettings {
   name: string;
   role: NodeRole;
   labels: Record<string, pulumi.Input<string>>;

@@ -5,10 +5,10 @@
  */
 import { spawnSync } from 'node:child_process';
 import * as pulumi from '@pulumi/pulumi';
-import { placesOf, valueAt, type Keys } from './file/edit';
+import { pathsWhere, valueAt, type Keys } from './file/edit';
 import { canBeSecret } from './file/encrypted';
 import { CONFIG_KEY } from './file/environment-file';
-import { pathText } from './file/places';
+import { pathText } from './file/locations';
 
 const ANSWER_MS = 120_000;
 
@@ -40,7 +40,7 @@ export function misplacedSecrets(given: unknown, written: unknown, hasSecret = h
     return answer;
   };
   const isAdded = (keys: Keys): boolean => valueAt(written, keys) === undefined;
-  return placesOf(given, (value) => typeof value === 'string')
+  return pathsWhere(given, (value) => typeof value === 'string')
     .filter((keys) => isAdded(keys) && !canBeSecret(keys))
     .filter((keys) => pathsDownTo(keys).filter(isAdded).every(hasSecretCached));
 }

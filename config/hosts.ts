@@ -1,11 +1,11 @@
 /** Operating system settings of hosts: checks them and fills in defaults. */
-import type { HostSettings, OwnSettings } from '../components/hosts';
+import type { HostSettings, PerHostSettings } from '../components/hosts';
 import type { Problem } from '../core/problem';
 import { DATA_PATH_PORT } from '../core/settings/cluster';
 import { DATA_ROOT } from '../core/settings/machines';
 import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile, NodeEntry } from './schema';
-import { folder } from './schema/hosts/places';
+import { folder } from './schema/hosts/values';
 
 /** Kernel parameters that overlay networks need. Every host gets them (kernel-parameters.sh). */
 const REQUIRED_PARAMETERS = [
@@ -49,7 +49,7 @@ function withoutPublishedPorts(firewall: Firewall): Omit<Firewall, 'publishedPor
 }
 
 /** Returns the separate disk for Docker's data; undefined if the node has none. */
-export function dockerDiskOf({ hosts, engine }: EnvironmentFile, node: NodeEntry): OwnSettings['dockerDisk'] {
+export function dockerDiskOf({ hosts, engine }: EnvironmentFile, node: NodeEntry): PerHostSettings['dockerDisk'] {
   const device = node.dockerDisk ?? hosts.dockerDisk?.device;
   if (device === undefined) return undefined;
   return { device, filesystem: hosts.dockerDisk?.filesystem ?? 'ext4', dataRoot: dataRootOf(engine) ?? '' };

@@ -5,7 +5,7 @@
  * A rule "names" a port if it has the port's number, alone or in a range. In its `from`, `members` means all nodes.
  */
 import { isDeferred } from '../components/deferred';
-import type { OwnSettings } from '../components/hosts';
+import type { PerHostSettings } from '../components/hosts';
 import { swarmPorts } from '../core/hosts/firewalls';
 import { describeOpenRegistry } from '../core/hosts/open-registries';
 import { mayBePublic } from '../core/hosts/public-hosts';
@@ -50,7 +50,7 @@ export interface DeclaredPorts {
   /** The combined effect of the hosts' rules and the security groups; undefined if all ports are open. */
   rules?: PortRules;
   /** Returns the settings of a node's port filter; undefined for all nodes if no port has to be closed. */
-  filterOf: (node: string) => OwnSettings['portFilter'];
+  filterOf: (node: string) => PerHostSettings['portFilter'];
   aws?: AwsPorts;
   /**
    * The ports that guests may publish: only those that the owner's settings open explicitly. The policy defaults to

@@ -5,7 +5,7 @@ import { isDeferred } from '../components/deferred';
 import type { Problem } from '../core/problem';
 import { isRecord } from '../core/records';
 import { suggest } from '../core/text/suggest';
-import { pathText } from './file/places';
+import { pathText } from './file/locations';
 import { NOT_DEFERRED } from './schema/values';
 
 /** The environment is invalid. Pulumi prints the message without a stack trace. */

@@ -15,7 +15,7 @@ import { environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { namesTarget, withEnvironmentName } from './file/environment-name';
 import { withPassedValues } from './file/passed-values';
 import { withHomeFolder } from './file/paths';
-import { placeIn } from './file/places';
+import { locationIn } from './file/locations';
 import { MergedSettings } from './file/shared';
 import { EnvironmentError, schemaProblems } from './problems';
 import type { EnvironmentFile } from './schema';
@@ -88,7 +88,7 @@ export class OpenedSource {
    * Formats the problem of a missing secret. It always names the environment's own file, where the secret belongs, even
    * if the keys above the secret are in a shared file.
    */
-  readonly secretLine = ({ path, message }: Problem): string => `${placeIn(this.settings.source, path)}: ${message}`;
+  readonly secretLine = ({ path, message }: Problem): string => `${locationIn(this.settings.source, path)}: ${message}`;
 
   /** Formats a problem as one line with its file. A missing password or key gets the command that sets it. */
   readonly lineOf = (problem: Problem): string => {

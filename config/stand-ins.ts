@@ -15,7 +15,7 @@ import type { Problem } from '../core/problem';
 import { isRecord, mapValues } from '../core/records';
 import { standIn } from '../core/stand-ins';
 import { changedAt } from './file/edit';
-import { pathText } from './file/places';
+import { pathText } from './file/locations';
 import type { EnvironmentFile } from './schema';
 import { hostName } from './schema/https';
 

@@ -10,7 +10,7 @@ export const SCREEN_VARIABLE = 'SWARM_SCREEN';
 const STATES = ['running', 'done', 'failed', 'abandoned', 'watching'] as const;
 
 /** The progress of one activity within a step. */
-export interface PartProgress {
+export interface SubstepProgress {
   /**
    * `watching`: the activity still runs, but its step only waits for time to pass. `abandoned`: the activity's line
    * goes away without a result, as when another activity has failed.
@@ -31,7 +31,7 @@ export interface PartProgress {
 const SEPARATOR = '\u001f';
 
 export function encodeProgress(
-  { state, label, machine = '', detail = '' }: PartProgress,
+  { state, label, machine = '', detail = '' }: SubstepProgress,
   mask: (text: string) => string,
 ): string {
   const texts = [label, machine, detail].map((text) => mask(text).replaceAll(SEPARATOR, ' '));
@@ -39,7 +39,7 @@ export function encodeProgress(
 }
 
 /** Returns undefined for an ordinary status line. */
-export function decodeProgress(line: string): Required<PartProgress> | undefined {
+export function decodeProgress(line: string): Required<SubstepProgress> | undefined {
   const [start, index, label = '', machine = '', detail] = line.split(SEPARATOR);
   const state = STATES[Number(index)];
   if (start !== '' || !state || detail === undefined) return undefined;

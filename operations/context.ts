@@ -1,5 +1,5 @@
 /** The context that an operation gets from its caller, which is a command or a resource of the provider. */
-import { type PartProgress } from '../core/progress';
+import { type SubstepProgress } from '../core/progress';
 import type { Notice } from '../core/swarm/data/refusals';
 
 export interface StepContext {
@@ -11,7 +11,7 @@ export interface StepContext {
   info(message: string): void;
   warn(message: string): void;
   /** Shows a sub-step, such as the copy of an image to one node, on its own line. Absent if only `status` is shown. */
-  report?(progress: PartProgress): void;
+  report?(progress: SubstepProgress): void;
   /**
    * What to do if no manager works. True: wait only while the managers elect a leader, and not for managers that are
    * off, as they may stay off for long. Default: wait for both.
@@ -38,7 +38,7 @@ export function loggingContext(machine: string, signal: AbortSignal, log: Machin
 }
 
 /** Runs `work` as a sub-step with its own line. A failure isn't reported here, but by the step that contains it. */
-export async function asPart(
+export async function asSubstep(
   context: StepContext,
   label: string,
   machine: string,

@@ -25,7 +25,7 @@ import { declaredSettings, presentMachines } from '../loss';
 import { runOn } from '../nodes/run-on';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { exportState, importState, resourcesOf } from '../project/pulumi/state';
-import { requireState, stackExists } from '../project/state/presence';
+import { requireState, stateExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { type Screen } from '../screen/screen';
 import { agreementsOf, type CommandTarget } from '../target';
@@ -86,7 +86,7 @@ async function begin(target: CommandTarget, before: Date | undefined): Promise<R
     print('continuing the restore that was interrupted');
     recover(target);
   }
-  const lost = stackExists(target)
+  const lost = stateExists(target)
     ? await withEnvironment(target, {}, (running) => inspectLostSwarm(running, earlier !== undefined))
     : undefined;
   // Another `--before` starts a new restore with a new id, as when the first attempt found no backups before its time.

@@ -29,7 +29,7 @@ import { backendOf, hasOwnBackend } from '../project/pulumi/settings';
 import { allResourcesOf, exportState, importState } from '../project/pulumi/state';
 import { installAwsPlugin } from '../project/setup';
 import { requireCompleteState } from '../project/state/journal';
-import { requireState, stackExists } from '../project/state/presence';
+import { requireState, stateExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { forgetState, removeState } from '../project/state/stack';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
@@ -80,7 +80,7 @@ async function down(target: CommandTarget, { yes, leave: leaves, verbose }: Down
   requireCompleteState(target);
   // The lab is only removed if no other environment has machines in it.
   const ownsLab = settings.lab !== '' && labSharer(target, settings.lab) === undefined;
-  if (!stackExists(target)) {
+  if (!stateExists(target)) {
     if (ownsLab && options.length === 0 && !leaves) await removeLab(target, settings.lab);
     const backend = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
     printError(`environment ${environment}: nothing to delete, as it has no state in ${backend}`);

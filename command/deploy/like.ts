@@ -13,9 +13,9 @@ import { requireText } from '../../core/read-text';
 import type { ExportedState } from '../../core/state/exported';
 import { excludeLocally, includeLocally } from '../project/init/gitignore';
 import { exportState } from '../project/pulumi/state';
-import { findStack, requirePassphrase, stackExists } from '../project/state/presence';
+import { findStack, requirePassphrase, stateExists } from '../project/state/presence';
 import { hasSalt, needsKeyOfState } from '../project/state/salt';
-import { initStack } from '../project/state/stack';
+import { initState } from '../project/state/stack';
 import { copyHeading, isCopy, isTemporary } from '../project/templates';
 import type { CommandTarget, NamedEnvironment } from '../target';
 import { printError } from '../terminal/print';
@@ -34,7 +34,7 @@ export async function prepareLike(target: NamedEnvironment, template: string): P
   // Creates the Pulumi stack here. `up` would refuse to: for it, a file with an encryption salt means that a state
   // exists which this checkout can't see. But this salt only comes from the template.
   requirePassphrase(target);
-  await initStack(target);
+  await initState(target);
 }
 
 /**
@@ -48,7 +48,7 @@ export async function downLike(target: CommandTarget, template: string, down: ()
   if (hasState) await down();
   else printError(`environment ${environment}: nothing to delete, as it has no state. ${IF_STATE_IS_LOST}`);
   // On Pulumi Cloud, `down` keeps the empty stack of a file with encrypted values.
-  if (hasState && stackExists(target)) project.pulumi(['stack', 'rm', environment, '--yes', '--preserve-config']);
+  if (hasState && stateExists(target)) project.pulumi(['stack', 'rm', environment, '--yes', '--preserve-config']);
   const { path: copy } = project.fileOf(environment);
   rmSync(copy);
   includeLocally(copy);
@@ -74,8 +74,8 @@ function writeCopy(target: NamedEnvironment, template: string): { hasState: bool
   const lacksSalt = salt !== undefined && !hasSalt(file.path);
   // `edit` is called even without a change, as it also clears the cached content of the earlier copy.
   file.edit((text) => (lacksSalt ? withValue(text, ['encryptionsalt'], salt) : text));
-  // Unlike `findStack`, `stackExists` refuses a state that is in another organization.
-  return { hasState: state !== undefined || stackExists(target) };
+  // Unlike `findStack`, `stateExists` refuses a state that is in another organization.
+  return { hasState: state !== undefined || stateExists(target) };
 }
 
 /** @throws Failure unless other environments can be made from the file */

@@ -5,7 +5,7 @@
 import { hasCode } from '../../core/errors';
 import { isChanged, type Planned } from '../project/pulumi/steps';
 import { select } from './only/select';
-import { stacksOf } from './only/parts';
+import { stacksOf } from './only/resources';
 import { isProxies, keepsAllUrls, ownersOfSiteChanges } from './only/shared';
 
 /**

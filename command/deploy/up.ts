@@ -25,9 +25,9 @@ import { actionOf } from '../project/pulumi/steps';
 import { installAwsPlugin, prepareComputer } from '../project/setup';
 import { hasJournal, upWithJournal } from '../project/state/journal';
 import { isOrderError, sortState } from '../project/state/order';
-import { stackExists } from '../project/state/presence';
+import { stateExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
-import { createStack } from '../project/state/stack';
+import { createState } from '../project/state/stack';
 import { withPendingRun, saveUnfinished } from '../project/state/unfinished';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import type { Screen } from '../screen/screen';
@@ -173,7 +173,7 @@ export async function up(
 
 /** Starts the containers or virtual machines (the lab) that are nodes on this computer. @returns true if any was off */
 async function bootLocalMachines(target: CommandTarget, { kind, lab }: CommandSettings): Promise<boolean> {
-  if (kind === 'containers' && stackExists(target)) return startContainers(allResourcesOf(target), home);
+  if (kind === 'containers' && stateExists(target)) return startContainers(allResourcesOf(target), home);
   return lab !== '' && bootLab(lab);
 }
 
@@ -221,5 +221,5 @@ export async function prepareState(
   recover(target);
   // Tells the provider that differences come from an interrupted run, not from manual changes.
   if (project.needsRefresh(environment)) process.env.SWARM_UNFINISHED = '1';
-  return createStack(target);
+  return createState(target);
 }

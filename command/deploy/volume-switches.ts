@@ -4,7 +4,7 @@
  * warnings in the question of `up` and in `review`.
  */
 import { isRecord } from '../../core/records';
-import { secretPlaces, stackEncoding } from '../../core/state/stack-encoding';
+import { secretPathsInModel, stackEncoding } from '../../core/state/stack-encoding';
 import type { PropertyMap, PropertyPath } from '../../core/state/values';
 import type { VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { outlineOf, type StackOutlines } from '../../core/swarm/data/volumes/outline';
@@ -27,7 +27,7 @@ function outlinesOf(stacks: readonly PlannedStack[]): StackOutlines {
   return Object.fromEntries(
     stacks.flatMap(({ inputs, secretPaths = new Set<PropertyPath>() }) => {
       const { name, model } = stackEncoding.decode(inputs);
-      return typeof name === 'string' ? [[name, outlineOf(name, model, secretPlaces(secretPaths))]] : [];
+      return typeof name === 'string' ? [[name, outlineOf(name, model, secretPathsInModel(secretPaths))]] : [];
     }),
   );
 }

@@ -11,7 +11,7 @@ import { Failure } from '../../core/errors';
 import type { CommandTarget } from '../target';
 import { runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
 import { type Project } from './project';
-import { stackExists } from './state/presence';
+import { stateExists } from './state/presence';
 
 const LAB_SCRIPT = path.join(home, 'lab/lab');
 
@@ -37,7 +37,7 @@ export function requireLabSupport({ project, environment }: CommandTarget): void
 /** Returns the name of another environment that has a state and uses the same lab, if there is one. */
 export function labSharer({ project, environment }: CommandTarget, lab: string): string | undefined {
   return project.environments.find(
-    (other) => other !== environment && labOf(project, other) === lab && stackExists({ project, environment: other }),
+    (other) => other !== environment && labOf(project, other) === lab && stateExists({ project, environment: other }),
   );
 }
 

@@ -6,7 +6,7 @@
  */
 import { valueAt, type Keys } from '../../config/file/edit';
 import { withPassedValues } from '../../config/file/passed-values';
-import { pathText } from '../../config/file/places';
+import { pathText } from '../../config/file/locations';
 import {
   type ProcessVariables,
   type Reference,

@@ -2,7 +2,7 @@
  * Writes the comment for a pull request: the effects on each environment, followed by all changes in a collapsed block.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { pathText } from '../../config/file/places';
+import { pathText } from '../../config/file/locations';
 import type { Reference } from '../../config/file/references';
 import { diffLines, worthShowing } from './changes';
 import { effectsOf } from './effects';

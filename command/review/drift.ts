@@ -3,7 +3,7 @@
  * an issue: opens it, updates it, and closes it when there is no drift any more. Exit status: 0 without drift, 1 with
  * drift, 2 if not everything could be checked.
  */
-import { pathText } from '../../config/file/places';
+import { pathText } from '../../config/file/locations';
 import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { substitutesVariable } from '../project/substitutes';

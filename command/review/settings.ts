@@ -5,7 +5,7 @@
 import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
-import { pathText } from '../../config/file/places';
+import { pathText } from '../../config/file/locations';
 import { type Reference, unsetReferences } from '../../config/file/references';
 import { filesIn, MergedSettings, type ReadFile } from '../../config/file/shared';
 import { diffTrees } from '../../core/compose/diff';

@@ -6,7 +6,7 @@
  * A step is Pulumi's work on one resource. The provider may report substeps of it, such as a build, or one service of a
  * release, which then have the lines instead of their step. Entries with the same label share a line.
  */
-import { type PartProgress } from '../../core/progress';
+import { type SubstepProgress } from '../../core/progress';
 import { grouped } from '../../core/records';
 import { subjectOf } from '../../core/state/subject';
 import { type Message } from '../project/pulumi/messages';
@@ -85,7 +85,7 @@ export class Board {
   }
 
   /** Begins, updates or ends a substep. An `abandoned` substep loses its line without a result. */
-  setProgress(urn: string, { state, label, machine, detail }: Required<PartProgress>, now: number): void {
+  setProgress(urn: string, { state, label, machine, detail }: Required<SubstepProgress>, now: number): void {
     const step = this.steps.get(urn);
     if (!step) return;
     const key = `${label} ${machine}`;

@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import type { ApiNode } from '../../core/docker/types';
 import { Failure, isConnectionFailure, usageError } from '../../core/errors';
 import { volumesText } from '../../core/swarm/data/volumes/local';
-import { entrypointOf, freshPlaces } from '../../core/swarm/exec/fresh';
+import { entrypointOf, freshNodes } from '../../core/swarm/exec/fresh';
 import { isAt, nameOf } from '../../core/swarm/nodes';
 import { stackOf } from '../../core/swarm/specs';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
@@ -37,7 +37,7 @@ export async function inFreshContainer(
   if (!service) throw noSuchService(`service '${name}'`, services.map(({ Spec }) => Spec.Name).sort());
   const original = service.Spec;
   const named = choice.node === undefined ? undefined : nodeNamed(running, choice.node, snapshot.nodes);
-  const { nodes, unlocated } = freshPlaces(service, snapshot, named);
+  const { nodes, unlocated } = freshNodes(service, snapshot, named);
   const { node, machine } = await firstReachable(running, nodes);
   // The swarm doesn't know which nodes have the `unlocated` volumes, so the chosen node is asked.
   await requireVolumes(machine, unlocated);

@@ -1,4 +1,4 @@
-export type { HostSettings, OwnSettings } from './plan';
+export type { HostSettings, PerHostSettings } from './plan';
 export * from './run-preflight';
 export * from './host';
 export * from './prepare';

@@ -43,7 +43,7 @@ export interface HostSettings {
 }
 
 /** Settings for a single host. */
-export interface OwnSettings {
+export interface PerHostSettings {
   /** Additional packages. Default: none. */
   packages?: readonly string[];
   /** Separate disk for Docker's data. Default: the disk that holds the data root. */
@@ -55,7 +55,7 @@ export interface OwnSettings {
 }
 
 /** All settings that apply to one host. */
-export interface HostSetup extends Pick<OwnSettings, 'portFilter'> {
+export interface HostSetup extends Pick<PerHostSettings, 'portFilter'> {
   /** Settings that only concern the host itself, applied before Docker is installed. */
   parts?: HostParts;
   /** Settings that depend on other hosts. Default: none. */
@@ -83,7 +83,7 @@ export class HostPlan {
    * Returns the settings of a host. A feature that depends on other hosts is in `memberParts` while it is on. While it
    * is off, it is in `parts` with an empty value, such as `sshKeys: []`, which removes what earlier runs have set up.
    */
-  of({ name }: Machine, own: OwnSettings = {}): HostSetup {
+  of({ name }: Machine, own: PerHostSettings = {}): HostSetup {
     const { entries = false, kernelModules = [], sysctl = {}, registryAuthorities = {}, firewall } = this.settings;
     const { openSwarmPorts } = this.settings;
     const isServer = this.isServer(name);
@@ -121,7 +121,7 @@ export class HostPlan {
 
   private packagesOf(
     name: string,
-    { packages: hostPackages = [], dockerDisk: disk, portFilter }: OwnSettings,
+    { packages: hostPackages = [], dockerDisk: disk, portFilter }: PerHostSettings,
   ): string[] {
     const { packages: commonPackages = [], nfs, firewall } = this.settings;
     const names = [
@@ -145,7 +145,11 @@ export class HostPlan {
   }
 
   /** Opens the host's own ports, the NFS port for clients, and SSH for hosts that log in to each other. */
-  private firewallRules(rules: FirewallSettings, isServer: boolean, { openPorts = [] }: OwnSettings): FirewallSettings {
+  private firewallRules(
+    rules: FirewallSettings,
+    isServer: boolean,
+    { openPorts = [] }: PerHostSettings,
+  ): FirewallSettings {
     const sshFrom = rules.sshFrom && [...rules.sshFrom, ...(this.keys.length > 0 ? ['members'] : [])];
     const clients = isServer ? (this.settings.nfs?.exports ?? []).flatMap((entry) => entry.clients) : [];
     const allow = clients.length > 0 ? [{ port: NFS_PORT, from: [...new Set(clients)] }] : [];

@@ -4,10 +4,10 @@ import type { Machine } from '../machines';
 import type { ComponentOptions } from '../options';
 import type { NfsService, Preflight } from '../resources';
 import { Host, type HostArgs } from './host';
-import { HostPlan, type HostSettings, type OwnSettings } from './plan';
+import { HostPlan, type HostSettings, type PerHostSettings } from './plan';
 
 /** A machine and its individual settings. */
-interface Unprepared extends OwnSettings {
+interface Unprepared extends PerHostSettings {
   name: string;
   machine: Machine;
 }

@@ -17,7 +17,7 @@ import type { EnvFileFormat, MountKind } from '../../core/settings/values';
 import { isDatabasePort } from '../../core/swarm/data/database-ports';
 import { outlineOf, type StackOutline } from '../../core/swarm/data/volumes/outline';
 import { guestStackRefusal } from '../../core/swarm/owner';
-import { knownOverrides, knownTexts, namesFiles, ownText } from '../deferred';
+import { knownOverrides, knownTexts, namesFiles, textWithStandIns } from '../deferred';
 import { ALWAYS_DELETABLE, resourceName, type ComponentOptions } from '../options';
 import {
   Claim,
@@ -280,7 +280,13 @@ interface StackTexts extends Pick<ComposeFiles, 'file' | 'layers'> {
 
 function textsOf({ compose, files: known, resolvedText }: ComposeStackArgs, stack: string): StackTexts {
   if (!namesFiles(compose))
-    return { compose: literal(compose), now: ownText(compose), text: specificationText(compose), file: '', layers: [] };
+    return {
+      compose: literal(compose),
+      now: textWithStandIns(compose),
+      text: specificationText(compose),
+      file: '',
+      layers: [],
+    };
   const { text, ...files } = known ?? readComposeFiles(compose, stack);
   return { compose: resolvedText ?? text, now: { text }, text: resolvedText ?? text, ...files };
 }

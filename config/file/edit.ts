@@ -2,7 +2,7 @@
  * Sets and removes keys in the text of a YAML file. Comments, layout and all other lines stay as they are.
  *
  * Each edit builds candidates for the new text, and takes the first one that parses to exactly the wanted value. The
- * file also has helpers for parsed values: `valueAt`, `changedAt` and `placesOf`.
+ * file also has helpers for parsed values: `valueAt`, `changedAt` and `pathsWhere`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Pair, visit, type YAMLMap } from 'yaml';
@@ -13,11 +13,11 @@ import { parseEnvironmentDocument, parseEnvironmentFile } from './environment-fi
 export type Keys = readonly (string | number)[];
 
 /** Lists the paths of all nested values that match. Doesn't look further inside a value that matches. */
-export function placesOf(value: unknown, matches: (content: unknown) => boolean, keys: Keys = []): Keys[] {
+export function pathsWhere(value: unknown, matches: (content: unknown) => boolean, keys: Keys = []): Keys[] {
   if (matches(value)) return [keys];
   if (!isRecordOrList(value)) return [];
   return Object.entries(value).flatMap(([key, child]) =>
-    placesOf(child, matches, [...keys, Array.isArray(value) ? Number(key) : key]),
+    pathsWhere(child, matches, [...keys, Array.isArray(value) ? Number(key) : key]),
   );
 }
 

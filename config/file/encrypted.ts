@@ -3,9 +3,9 @@ import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { backup } from '../../core/settings/backup';
 import type { Properties } from '../../core/settings/definition';
-import { placesOf, type Keys } from './edit';
+import { pathsWhere, type Keys } from './edit';
 import { isEncrypted } from './environment-file';
-import { pathText } from './places';
+import { pathText } from './locations';
 import { keysOfSecret, secretSetLine } from './secret-names';
 
 /** Settings of `backup` that may be encrypted, each as a whole or key by key. */
@@ -17,7 +17,7 @@ const SECRETS_OF_BACKUPS = Object.keys(backup.inputs).filter((name) => (backup.i
  * @param value of `swarm:environment`, as it stands in the file
  */
 export function encryptedPaths(value: unknown): Keys[] {
-  return placesOf(value, isEncrypted);
+  return pathsWhere(value, isEncrypted);
 }
 
 /** Reports encrypted values at keys where they would be stored and shown as plain text. */

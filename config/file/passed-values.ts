@@ -8,7 +8,7 @@ import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { ownValue } from '../../core/records';
 import { changedAt } from './edit';
-import { pathText } from './places';
+import { pathText } from './locations';
 import {
   passedValue,
   type ProcessVariables,

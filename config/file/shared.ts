@@ -9,11 +9,11 @@ import type { Problem } from '../../core/problem';
 import { readSource, type Read } from '../../core/read-text';
 import { isRecord } from '../../core/records';
 import { hintAt } from '../../core/text/suggest';
-import { placesOf, valueAt, type Keys } from './edit';
+import { pathsWhere, valueAt, type Keys } from './edit';
 import { CONFIG_KEY, isEncrypted, parseEnvironmentDocument } from './environment-file';
 import { namesTarget, withEnvironmentName } from './environment-name';
 import { follow, merge, omit, sourcesOf } from './merge';
-import { pathText, placeIn } from './places';
+import { pathText, locationIn } from './locations';
 
 /** Reads a file by its path from the project's folder. */
 export type ReadFile = (file: string) => Read;
@@ -93,7 +93,7 @@ export class MergedSettings {
   placeOf(setting: string, { lines = true } = {}): string {
     const { keys } = follow(this.shared.length > 0 ? this.value : undefined, setting);
     const files = keys.length > 0 ? this.filesOf(keys) : [];
-    if (files.every((file) => file === undefined)) return placeIn(this.source, setting);
+    if (files.every((file) => file === undefined)) return locationIn(this.source, setting);
     const names = files.map((shared) => {
       if (!shared) return this.source;
       return lines ? `${shared.file}:${shared.lineOf(this.writtenKeys(keys))}` : shared.file;
@@ -152,7 +152,7 @@ export class MergedSettings {
   }
 
   private refused(key: string, message: string): Failure {
-    return new Failure({ code: 'shared-file', cause: `${placeIn(this.source, key)}: ${message}` });
+    return new Failure({ code: 'shared-file', cause: `${locationIn(this.source, key)}: ${message}` });
   }
 }
 
@@ -179,7 +179,7 @@ function parseSharedFile(file: string, text: string): SharedFile {
       ...Object.entries(NOT_SHARED).flatMap(([key, message]) =>
         Object.hasOwn(value, key) ? { keys: [key], message } : [],
       ),
-      ...placesOf(value, isEncrypted).map((keys) => ({ keys, message: unencrypt })),
+      ...pathsWhere(value, isEncrypted).map((keys) => ({ keys, message: unencrypt })),
     ];
     if (problems.length === 0) return { file, value, lineOf };
     const lines = problems.map(({ keys, message }) => `${file}:${lineOf(keys)}: ${pathText(keys)}: ${message}`);

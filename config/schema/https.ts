@@ -4,7 +4,7 @@
  */
 import { isIPv4 } from 'node:net';
 import * as z from 'zod';
-import { network } from './hosts/places';
+import { network } from './hosts/values';
 import { file, host, input, inputWithStandIn, text } from './values';
 
 export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';

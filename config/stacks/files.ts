@@ -1,5 +1,5 @@
 /** Reads the compose files of a stack, with the settings that the environment file has for it. */
-import { namesFiles, ownText } from '../../components/deferred';
+import { namesFiles, textWithStandIns } from '../../components/deferred';
 import { type ComposeFiles, fromCompose, loadComposeFiles, parseWithFiles } from '../../core/compose/files';
 import type { ComposeFile, ParsedCompose } from '../../core/compose/parse';
 import { objectAt } from '../../core/compose/yaml/source';
@@ -44,7 +44,7 @@ export function composeOf(
 ): StackCompose | { failure: string } {
   const loaded: Loaded = namesFiles(entry.compose)
     ? load(entry.compose)
-    : { files: { ...ownText(entry.compose), file: objectAt(`stacks.${stack}.compose`), layers: [] } };
+    : { files: { ...textWithStandIns(entry.compose), file: objectAt(`stacks.${stack}.compose`), layers: [] } };
   if ('failure' in loaded) return loaded;
   const known = knownBeforeBuild(entry, images);
   const compose = {

@@ -17,7 +17,7 @@ export type ModelPath = string[];
  * a service's mode, results in a shorter path that includes them.
  */
 export function dependentPaths(uses: readonly VariableUse[], names: ReadonlySet<string>): ModelPath[] {
-  return outermost(uses.filter((use) => use.names.some((name) => names.has(name))).flatMap(placesOf));
+  return outermost(uses.filter((use) => use.names.some((name) => names.has(name))).flatMap(modelPathsOf));
 }
 
 /** Removes duplicates, and paths that are inside other paths of the list. */
@@ -29,7 +29,7 @@ export function outermost(paths: readonly ModelPath[]): ModelPath[] {
 }
 
 /** Returns the paths in a model that one value of a compose file ends up in. */
-export function placesOf({ path, written }: VariableUse): ModelPath[] {
+export function modelPathsOf({ path, written }: VariableUse): ModelPath[] {
   const [section, name, key, ...inside] = path;
   if (section === undefined || (section === 'services' && name === undefined)) return [[]];
   if (section !== 'services') return [ofObject(path)];

@@ -5,7 +5,7 @@
  */
 import { maskOf } from '../text/mask';
 import { isRecord } from '../records';
-import { type ModelPath, placesOf } from './flow';
+import { type ModelPath, modelPathsOf } from './flow';
 import { looksSecret } from './from-swarm/variables';
 import type { Cursor } from './yaml/cursor';
 import { overlap } from './yaml/paths';
@@ -20,8 +20,8 @@ export function isPublic([section, , ...keys]: ModelPath): boolean {
 
 /** Lists the secret values of `.env` files that a stack uses. A value that is public in one use is public in all. */
 export function hiddenValuesOf(root: Cursor): string[] {
-  const uses = root.source.uses.filter((use) => use.fromFiles.length > 0 && placesOf(use).length > 0);
-  const shown = new Set(uses.filter((use) => placesOf(use).some(isPublic)).flatMap(({ fromFiles }) => fromFiles));
+  const uses = root.source.uses.filter((use) => use.fromFiles.length > 0 && modelPathsOf(use).length > 0);
+  const shown = new Set(uses.filter((use) => modelPathsOf(use).some(isPublic)).flatMap(({ fromFiles }) => fromFiles));
   return [...new Set(uses.flatMap(({ fromFiles }) => fromFiles))].filter((value) => !shown.has(value)).sort();
 }
 

@@ -33,8 +33,13 @@ export function normalImage(image: string): string {
   const familiar = image
     .replace(/^(?:index\.)?docker\.io\/(?:library\/(?=[^/]+$))?/, '')
     .replace(/^library\/(?=[^/]+$)/, '');
-  const isTagged = familiar.includes('@') || /:[^/]*$/.test(familiar);
+  const isTagged = hasDigest(familiar) || /:[^/]*$/.test(familiar);
   return isTagged ? familiar : `${familiar}:latest`;
+}
+
+/** True if an image is named by its digest, as in `redis:7@sha256:…`, and so can't change as a tag can. */
+export function hasDigest(image: string): boolean {
+  return image.includes('@');
 }
 
 /** Returns true if the image has this name, with any digest or none. */
@@ -49,7 +54,7 @@ export function repositoryOf(image: string): string {
 
 /** Adds the digest to an image, so that all nodes run the same one. An existing digest stays. */
 export function withDigest(image: string, digest: string): string {
-  return image.includes('@') ? image : `${image}@${digest}`;
+  return hasDigest(image) ? image : `${image}@${digest}`;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import * as path from 'node:path';
 import { hasRegistry, NO_REGISTRY } from '../registries';
-import { isImageReference } from './image';
+import { hasDigest, isImageReference } from './image';
 import type { BuildModel, ServiceBuild } from './read/build';
 import type { ComposeProblem } from './yaml/source';
 
@@ -122,8 +122,7 @@ function nameProblem(
   { repository, tag = 'tag' }: PlannedImage,
   other: PlannedImage | undefined,
 ): ComposeProblem | undefined {
-  if (image.includes('@'))
-    return at.problem('an image that is built has no fixed digest; remove the digest from image');
+  if (hasDigest(image)) return at.problem('an image that is built has no fixed digest; remove the digest from image');
   const reference = `${repository}:${tag}`;
   if (!isImageReference(reference)) return at.problem(`${repository} is not a valid image name; set one with image`);
   if (other?.tag === undefined) return undefined;

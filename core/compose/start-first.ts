@@ -68,7 +68,7 @@ function writesAlone({ image, deploy, volumes }: ServiceModel, model: StackModel
  * `order: start-first` only counts if the user has written it.
  * @param startFirst true if {@link withStartFirst} was applied, which may have added that order
  */
-export function wishToGoBack(service: ServiceModel, model: StackModel, startFirst: boolean): string | undefined {
+export function rollbackSettingOf(service: ServiceModel, model: StackModel, startFirst: boolean): string | undefined {
   const { failure_action: action, order } = service.deploy.update_config ?? {};
   if (action === 'rollback') return 'failure_action: rollback';
   const mayBeAdded = startFirst && reasonToStopFirst(service, model) === undefined;

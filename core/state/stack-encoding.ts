@@ -38,7 +38,7 @@ const DEFAULTS = {
 
 export const stackEncoding: StateEncoding = {
   encode(properties, secretPaths) {
-    const containsSecret = secretFinder(secretPlaces(secretPaths));
+    const containsSecret = secretFinder(secretPathsInModel(secretPaths));
     const encodeService = (service: PropertyMap, name: string): PropertyMap => {
       const declared = Object.entries(service).filter(
         ([key, value]) => !(Object.hasOwn(DEFAULTS, key) && isEmpty(value)),
@@ -70,7 +70,7 @@ function secretFinder(secrets: readonly string[][]): (path: readonly string[]) =
  * Shortens a path in the model to that of its stored value: `services.web.ports.0.target` to `services.web.ports`, and
  * `services.web.deploy.placement.constraints` to `services.web.deploy.placement`.
  */
-export function placeInState(path: readonly string[]): readonly string[] {
+export function pathInState(path: readonly string[]): readonly string[] {
   if (path[0] !== 'services') return path;
   return path.slice(0, SPLIT_SETTINGS.includes(path[2] ?? '') ? 4 : 3);
 }
@@ -125,7 +125,7 @@ function decodeValue(value: Value | undefined): Value | undefined {
 }
 
 /** Returns the paths of the secrets in the model, given the paths of the secret inputs. */
-export function secretPlaces(secretInputs: ReadonlySet<PropertyPath>): string[][] {
+export function secretPathsInModel(secretInputs: ReadonlySet<PropertyPath>): string[][] {
   const paths = [...secretInputs].map((path) => pathSegments(path).map(String));
   return paths.flatMap(([input, ...path]) => (input === 'model' ? [path] : []));
 }

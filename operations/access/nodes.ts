@@ -154,7 +154,7 @@ export async function findNode(
 }
 
 /** Runs changes of the managers one at a time, restarts of their engines included, as each of them costs a vote. */
-export function changeManagersAlone<T>(
+export function withManagersMutex<T>(
   access: Access,
   { clusterId }: { clusterId: string },
   { signal }: StepContext,

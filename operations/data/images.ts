@@ -2,12 +2,13 @@
  * Reads the image that a service is about to get, so that the data guard (./guard.ts) knows its `VOLUME`s and its user
  * before the change. An engine can't ask a registry for these, so the image has to be pulled.
  */
+import { hasDigest } from '../../core/compose/image';
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { type Cause } from '../../core/swarm/cause';
 import { dataOf, homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
-import { imageToHold } from '../../core/swarm/data/risks';
+import { imageWithFixedDigest } from '../../core/swarm/data/risks';
 import { loadIn, rankNodes, replicasOf } from '../../core/swarm/data/volumes/choose-nodes';
 import { ownConstraints } from '../../core/swarm/data/volumes/marks';
 import { folderMounts } from '../../core/swarm/data/volumes/owners';
@@ -50,7 +51,7 @@ export async function readNextImage(
 
   const nodes = homes.length > 0 ? homes : likelyNodes(spec, swarm);
   // An image without a digest is looked for on all these nodes, as it may have been built by hand on any of them.
-  const searched = image.includes('@') ? nodes.slice(0, 2) : nodes;
+  const searched = hasDigest(image) ? nodes.slice(0, 2) : nodes;
   // The first node that lacks the image pulls it.
   const [node] = await reader.readImage(image, searched);
   if (!node || reader.images.has(image)) return undefined;
@@ -80,7 +81,7 @@ export async function findPulledDigests(
   const imagesByTag = new Map<string, string>();
   for (const spec of specs) {
     const tag = imageOf(spec);
-    const image = imageToHold(workloadOf(spec, inventory));
+    const image = imageWithFixedDigest(workloadOf(spec, inventory));
     const node = reader.imageNodes.get(tag);
     if (image === undefined || !node || imagesByTag.has(tag)) continue;
     try {

@@ -15,7 +15,7 @@ import { removeBackupNotes } from '../data/backup-notes';
 import type { DataAccess } from '../data/reader';
 import { readRecords, storeRecord } from '../data/record';
 import { removeOutdatedImageLabels } from '../release/clean-up';
-import { describeHeld, removeNetworks, removeStackObjects } from '../release/removal';
+import { describeNetworkInUse, removeNetworks, removeStackObjects } from '../release/removal';
 import { changeUnfinishedDeployment } from '../release/unfinished';
 import { removeTimers } from '../schedules/timer';
 import { readGuestRecords, storeGuestRecord } from './records';
@@ -97,7 +97,7 @@ async function removeFromSwarm({ stacks }: Leftovers, { onManager }: DataAccess,
       const { left, held, mayWaitForNode } = await onManager((manager) => removeNetworks(manager, stack, context));
       // Doesn't wait for a node that is down. The guest's record stays then, so a later removal finishes the work.
       if (left.length > 0 && !mayWaitForNode) return { pending: left.join(', ') };
-      for (const one of held) context.warn(describeHeld(one));
+      for (const one of held) context.warn(describeNetworkInUse(one));
       return { done: true };
     });
   }

@@ -12,7 +12,7 @@ import { guestOf } from '../../core/swarm/guests';
 import { isAt, isReady } from '../../core/swarm/nodes';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { canonical, isWanted } from '../../core/swarm/services/tasks';
-import { partOf, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { withServices, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
 import { Examination, PATIENT } from '../examination';
@@ -66,7 +66,7 @@ export async function askMachines(
   const { guest } = declared;
   const snapshot = ownedBy(whole, guest);
   // The sites of a guest are served by the owner's proxies.
-  const withProxies = partOf(
+  const withProxies = withServices(
     whole,
     (spec) => guestOf(spec) === guest || spec.Name === `${HTTPS_STACK}_${PROXY_SERVICE}`,
   );

@@ -8,7 +8,7 @@ import { guestOf, type GuestRecord } from '../../core/swarm/guests';
 import { compareNames } from '../../core/swarm/nodes';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { isHttpsStack } from '../../core/https/sites';
-import { partOf, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { withServices, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { align } from '../../core/text/columns';
 import { printable } from '../../core/text/printable';
 import { formatAge } from '../backup/snapshots';
@@ -35,7 +35,7 @@ const OWNER_SETTINGS: readonly FindingCode[] = ['node-drained', 'port-unfiltered
  * @param guest undefined for the owner
  */
 export function ownedBy(snapshot: SwarmSnapshot, guest: string | undefined): SwarmSnapshot {
-  return partOf(snapshot, (spec) => guestOf(spec) === guest);
+  return withServices(snapshot, (spec) => guestOf(spec) === guest);
 }
 
 /** @param histories by stack */

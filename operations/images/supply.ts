@@ -18,7 +18,7 @@ import type { Access, ConnectedMachine } from '../access/access';
 import { type DownNodes } from '../access/down-nodes';
 import { withDefaultLimits } from '../access/limits';
 import { authenticationFor, type Logins } from '../access/registry-logins';
-import { asPart, type StepContext } from '../context';
+import { asSubstep, type StepContext } from '../context';
 import { type Failures } from '../failures';
 import { type Build, buildImage, buildStep, limitCache, provideBuildKit } from './build';
 import { type BuilderCandidate, defaultBuilder, type Stock } from './plan';
@@ -104,7 +104,7 @@ export class ImageSupply {
       if (original.ssh.machine === name) await built;
       else {
         await Promise.all([built, prepareCopy(original.ssh, ssh, wanted, context)]);
-        await asPart(context, `copy ${shortName(wanted.image)} to`, name, async () =>
+        await asSubstep(context, `copy ${shortName(wanted.image)} to`, name, async () =>
           original.copyTo(await this.access.ssh(machine, context), context),
         );
       }
@@ -176,7 +176,7 @@ export class ImageSupply {
     return {
       original: new Original(ssh, wanted.image, wanted.seconds),
       built: mutex.run(context.signal, () =>
-        asPart(context, `build ${shortName(wanted.image)} on`, ssh.machine, build),
+        asSubstep(context, `build ${shortName(wanted.image)} on`, ssh.machine, build),
       ),
       // The pruning only fails if the run is cancelled, which the build or the copy reports.
       pruned: mutex.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),

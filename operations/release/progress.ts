@@ -3,7 +3,7 @@
  * `2 of 3 tasks replaced, 1 starting`.
  */
 import type { ApiTask, ServiceSpec } from '../../core/docker/types';
-import { type PartProgress } from '../../core/progress';
+import { type SubstepProgress } from '../../core/progress';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
 import { type Convergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -19,9 +19,9 @@ export function progressOfWave(
   convergence: Convergence,
   oldTasks: readonly ApiTask[],
   stage: 'starting' | 'watching' | 'ended',
-): PartProgress[] {
+): SubstepProgress[] {
   const state = stage === 'watching' ? 'watching' : 'running';
-  const reports: PartProgress[] = [];
+  const reports: SubstepProgress[] = [];
   for (const service of convergence.services) {
     const { id, name: label, failed } = service;
     const spec = specs.find(({ Name }) => Name === label);

@@ -67,13 +67,13 @@ export async function removeUnused(
 }
 
 /** A network that a service outside of the stack uses. `holder`: the stack of that service. */
-export interface Held {
+export interface NetworkInUse {
   network: ApiNetwork;
   service: ApiService;
   holder?: string;
 }
 
-export function describeHeld({ network, service }: Held): string {
+export function describeNetworkInUse({ network, service }: NetworkInUse): string {
   return `the network ${network.Name} is not removed, as the service ${service.Spec.Name} uses it`;
 }
 
@@ -89,7 +89,7 @@ export async function removeNetworks(
   { api }: ConnectedMachine,
   stack: string,
   { signal }: StepContext,
-): Promise<{ left: string[]; held: Held[]; mayWaitForNode: boolean }> {
+): Promise<{ left: string[]; held: NetworkInUse[]; mayWaitForNode: boolean }> {
   const [{ services, tasks, nodes }, networks, allServices] = await Promise.all([
     viewStack(api, stack, signal),
     api.networks(stackFilter(stack), { signal }),
@@ -99,7 +99,7 @@ export async function removeNetworks(
     const node = nodes.find((one) => one.ID === NodeID);
     return `task ${ID} on ${node ? nameOf(node) : NodeID}`;
   });
-  const held = networks.flatMap((network): Held[] => {
+  const held = networks.flatMap((network): NetworkInUse[] => {
     const other = allServices.find((service) => stackOf(service.Spec) !== stack && isConnected(service, network));
     return other ? [{ network, service: other, holder: stackOf(other.Spec) }] : [];
   });

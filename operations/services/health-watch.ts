@@ -41,7 +41,7 @@ export class HealthWatch {
    * check's program is missing, or if the declared time is over and the service can go back.
    */
   async judge(service: ServiceConvergence, nodes: readonly ApiNode[]): Promise<ServiceConvergence> {
-    const tasks = [...service.places.values(), service.suspect ?? []].flat();
+    const tasks = [...service.slots.values(), service.suspect ?? []].flat();
     const task = tasks.find(({ Status }) => Status.State === 'starting');
     const node = nodes.find(({ ID }) => ID === task?.NodeID);
     if (service.failed || !task || !node || !hasTimeToStart(task.Spec)) return service;

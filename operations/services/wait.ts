@@ -133,12 +133,12 @@ function hasAllNewTasks({ running, desired, isUpdateIdle }: ServiceConvergence):
 }
 
 async function warnOfCrashes(
-  { name, places }: ServiceConvergence,
+  { name, slots }: ServiceConvergence,
   excused: ReadonlySet<string>,
   investigation: Investigation | undefined,
   context: StepContext,
 ): Promise<void> {
-  const crashes = [...places.values()].flat().filter(isCrash);
+  const crashes = [...slots.values()].flat().filter(isCrash);
   const suspect = lastOf(crashes);
   if (!suspect) return;
   if (crashes.every(({ ID }) => excused.has(ID))) {

@@ -19,7 +19,7 @@ import { copyToNode } from '../release/images';
  * Copies each image from another node. If the node can't get an image, a label on the node and a constraint on the
  * image's services keep their tasks off it.
  */
-export async function stockNode(nodeId: string, access: DataAccess, context: StepContext): Promise<void> {
+export async function copyBuiltImagesTo(nodeId: string, access: DataAccess, context: StepContext): Promise<void> {
   const { onManager } = access;
   const { signal } = context;
   const all = await onManager(({ api }) => api.services({}, { signal }));

@@ -14,7 +14,7 @@ import type { UpdateRank } from '../../core/swarm/membership/rolling-update';
 import { hostnameOf, isManager, nameOf } from '../../core/swarm/nodes';
 import type { Access, LiveManager, RunOnManager } from '../access/access';
 import type { Limits } from '../access/limits';
-import { waitReady, changeManagersAlone } from '../access/nodes';
+import { waitReady, withManagersMutex } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import type { StepContext } from '../context';
@@ -119,7 +119,7 @@ export class EngineUpdater {
       Promise.all([api.swarmInspect({ signal }), api.node(membership.nodeId, { signal })]),
     );
     if (!isManager(node)) return this.changeDrained(change, membership, context);
-    await changeManagersAlone(this.access, { clusterId }, context, async () => {
+    await withManagersMutex(this.access, { clusterId }, context, async () => {
       await restoreManagers(this.access, change, membership.nodeId, context);
       await this.changeDrained(change, membership, context);
     });

@@ -3,6 +3,7 @@
  * volume. Before any task stops, `prepare` brings the images to the nodes, and notes how the services answer.
  * Afterwards, `judge` checks that the new tasks keep running, and answer as before.
  */
+import { hasDigest } from '../../core/compose/image';
 import { type ServiceSpec } from '../../core/docker/types';
 import { changeRefusal, type Step, StepError } from '../../core/errors';
 import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
@@ -54,7 +55,7 @@ export class Relocation {
     // Only an obstacle for a service whose running tasks would be stopped refuses the work.
     const refuse = (obstacles: readonly Obstacle[]): void => {
       const stopping = starts.filter(({ stopsOn }) => stopsOn.length > 0).map(({ spec }) => spec.Name);
-      const certain = obstacles.filter(({ image, cause }) => !(image?.includes('@') && NEEDS_LOGIN.test(cause)));
+      const certain = obstacles.filter(({ image, cause }) => !(image && hasDigest(image) && NEEDS_LOGIN.test(cause)));
       const blocking = certain.filter(({ service }) => stopping.includes(service));
       if (blocking.length > 0) throw changeRefusal(refusalOfObstacles(blocking, { attempted: work }));
     };

@@ -2,6 +2,7 @@
  * Restores one volume from a backup on a running swarm. If its services have to move to another node for that, their
  * other volumes are restored there too. ./handover.ts stops and starts the services.
  */
+import { hasDigest } from '../../core/compose/image';
 import { page } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
@@ -148,7 +149,7 @@ function warningsOn(backup: Restoration, snapshots: readonly Snapshot[], { stopp
   const writers = writersOf(backup, snapshots);
   const images = stopping.flatMap(({ Spec }) => {
     const former = writers[Spec.Name];
-    if (!former?.includes('@') || former === imageOf(Spec)) return [];
+    if (!former || !hasDigest(former) || former === imageOf(Spec)) return [];
     return `${Spec.Name} runs another image than the one that wrote this backup; if it can't read the data, release it with \`image: ${former}\``;
   });
   return [recreationWarning(backup, snapshots) ?? [], images].flat();

@@ -1,5 +1,5 @@
 /** Status lines, messages and warnings of a resource, without the secrets of its inputs. */
-import { encodeProgress, type PartProgress, SCREEN_VARIABLE } from '../../core/progress';
+import { encodeProgress, type SubstepProgress, SCREEN_VARIABLE } from '../../core/progress';
 import { type PropertyMap } from '../../core/state/values';
 import { type EngineLog } from './engine';
 import { maskFor } from './masking';
@@ -27,7 +27,7 @@ export function linesTo(log: EngineLog, urn: string, mask: (text: string) => str
     log.status(urn, message);
   };
   const reported = new Map<string, string>();
-  const report = (progress: PartProgress): void => {
+  const report = (progress: SubstepProgress): void => {
     const line = encodeProgress(progress, mask);
     if (!hasEnded && line !== reported.get(progress.label)) log.status(urn, line);
     reported.set(progress.label, line);

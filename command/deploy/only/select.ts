@@ -12,7 +12,7 @@ import { typeOf } from '../../../core/state/urn';
 import { isChanged, type Planned } from '../../project/pulumi/steps';
 import { droppedDependencies, type DroppedDependency } from '../unsafe-exclusion';
 import { changesPortRules, isProxies, ownersOfPortChanges, ownersOfSiteChanges, SETTINGS } from './shared';
-import { labelOf, needsOf, stacksOf, valuesOf } from './parts';
+import { labelOf, needsOf, stacksOf, valuesOf } from './resources';
 
 export interface StackSelection {
   /** URNs of the resources that Pulumi must leave as they are. */

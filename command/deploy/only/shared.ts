@@ -13,7 +13,7 @@ import { stackEncoding } from '../../../core/state/stack-encoding';
 import type { PropertyMap } from '../../../core/state/values';
 import { urlOf } from '../../../core/swarm/releases/servers';
 import { type Planned, type StepState } from '../../project/pulumi/steps';
-import { stacksOf } from './parts';
+import { stacksOf } from './resources';
 
 /** The owner of a change that no stack causes, such as a change of the environment's settings. */
 export const SETTINGS = '';

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
-import { placesOf, valueAt } from '../../../config/file/edit';
+import { pathsWhere, valueAt } from '../../../config/file/edit';
 import { envFileReferences } from '../../../core/compose/env-files';
 import { besideCompose, fromCompose, loadComposeFiles, parseWithFiles } from '../../../core/compose/files';
 import { listingsOf, textsOf } from '../../../core/compose/load/reading';
@@ -25,7 +25,7 @@ const PATH_KEYS = ['privateKeyFile', 'certificateFile', 'knownHostsFile', 'conte
 export function neededFiles({ project, environment }: NamedEnvironment): string[] {
   const { own: ownSettings, value: settings } = project.fileOf(environment).merged;
   const resolved = (paths: unknown): string[] => textsIn(paths).map((file) => path.resolve(project.folder, file));
-  const namedPaths = placesOf(settings, (value) => typeof value === 'string')
+  const namedPaths = pathsWhere(settings, (value) => typeof value === 'string')
     .filter((keys) => keys[0] !== 'stacks' && PATH_KEYS.includes(String(keys.at(-1))))
     .map((keys) => valueAt(settings, keys));
   const stackFiles = Object.values(fieldsOf(valueAt(settings, ['stacks'])))

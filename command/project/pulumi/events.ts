@@ -5,7 +5,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { EngineEvent, StepEventMetadata } from '@pulumi/pulumi/automation';
 import { decodeFacts, type FailureFacts } from '../../../core/failure-facts';
-import { decodeProgress, type PartProgress } from '../../../core/progress';
+import { decodeProgress, type SubstepProgress } from '../../../core/progress';
 import { type Message, messagesIn } from './messages';
 import { type PreviewStep } from './steps';
 
@@ -16,7 +16,7 @@ export type RunEvent =
   | { type: 'end'; step: PreviewStep; outcome: 'done' | 'skipped' | 'failed' }
   /** What a resource is doing, valid until its next status. `urn` is empty for the status of the whole run. */
   | { type: 'status'; urn: string; text: string }
-  | { type: 'progress'; urn: string; progress: Required<PartProgress> }
+  | { type: 'progress'; urn: string; progress: Required<SubstepProgress> }
   | { type: 'message'; message: Message }
   /** Pulumi has got a signal, and starts no further step. */
   | { type: 'cancelling' };

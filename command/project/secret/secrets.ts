@@ -6,11 +6,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '../../../config/file/edit';
+import { changedAt, pathsWhere, valueAt, withoutKey, withValue, type Keys } from '../../../config/file/edit';
 import { canBeSecret, encryptedPaths } from '../../../config/file/encrypted';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
 import { withEnvironmentName } from '../../../config/file/environment-name';
-import { pathText } from '../../../config/file/places';
+import { pathText } from '../../../config/file/locations';
 import { isReference } from '../../../config/file/references';
 import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
 import type { MergedSettings } from '../../../config/file/shared';
@@ -24,7 +24,7 @@ import type { NamedEnvironment } from '../../target';
 import { assertFits, type SettingsFile } from '../settings-file';
 import { requireState } from '../state/presence';
 import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
-import { createStack } from '../state/stack';
+import { createState } from '../state/stack';
 
 /** The only setting in that temporary file. An encrypted value doesn't depend on its key, so it can be moved. */
 const VALUE_KEY = 'swarm:value';
@@ -64,7 +64,7 @@ export class Secrets {
   list(): ListedSecret[] {
     const settings = this.settings;
     const named = (isEncrypted: boolean) => (keys: Keys) => ({ name: nameOfSecret(keys, settings), isEncrypted });
-    const plain = placesOf(settings, (value) => typeof value === 'string').filter(shouldBeEncrypted);
+    const plain = pathsWhere(settings, (value) => typeof value === 'string').filter(shouldBeEncrypted);
     return [...encryptedPaths(settings).map(named(true)), ...plain.map(named(false))];
   }
 
@@ -89,7 +89,7 @@ export class Secrets {
         fix: `to discard the value: ${remove}`,
       });
     }
-    await createStack(this.target);
+    await createState(this.target);
     const encrypted = this.encrypt(await getValue());
     this.file.edit((text) => {
       const changed = withValue(this.withSiteAsMapping(text, keys), this.inFile(keys), encrypted);
@@ -101,7 +101,7 @@ export class Secrets {
 
   /** Returns each value in its encrypted form, `{ secure: … }`, for the caller to write into the file. */
   async encryptAll(values: Readonly<Record<string, string>>): Promise<Record<string, unknown>> {
-    await createStack(this.target);
+    await createState(this.target);
     return mapValues(values, (value) => this.encrypt(value));
   }
 

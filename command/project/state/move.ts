@@ -16,16 +16,16 @@ import { ownBackend } from '../pulumi/settings';
 import { exportState, importState } from '../pulumi/state';
 import { requireCompleteState } from './journal';
 import { isBoundToBackend } from './old-formats';
-import { ownStateFile, requirePassphrase, requireState, stackExists } from './presence';
+import { ownStateFile, requirePassphrase, requireState, stateExists } from './presence';
 import { recover } from './recover';
-import { initStack } from './stack';
+import { initState } from './stack';
 
 /** Copies all states, and only then names the backend in Pulumi.yaml, so that it can be run again after a failure. */
 export async function moveStates(project: Project, backend: string): Promise<void> {
   const environments = project.environments.map((environment) => ({ project, environment }));
   const inThisCheckout = environments.filter((target) => existsSync(ownStateFile(target)));
   process.env.PULUMI_BACKEND_URL = backend;
-  const unmoved = environments.filter((target) => inThisCheckout.includes(target) || !stackExists(target));
+  const unmoved = environments.filter((target) => inThisCheckout.includes(target) || !stateExists(target));
   process.env.PULUMI_BACKEND_URL = ownBackend(project.folder);
   // Refuse if an environment has its state in another checkout: after the switch, nothing would show that.
   for (const target of unmoved) requireState(target);
@@ -67,7 +67,7 @@ function readForMove(target: NamedEnvironment): MovedState {
 async function writeToBackend({ target, state, resources }: MovedState): Promise<void> {
   const { environment } = target;
   requirePassphrase(target);
-  if (!stackExists(target)) await initStack(target);
+  if (!stateExists(target)) await initState(target);
   const present = storedResources(target);
   // Never overwrite a different state. Values are compared too: an outdated copy of .state has the same resources as
   // the shared state, with other values.

@@ -49,7 +49,7 @@ export function ownStateFile(target: NamedEnvironment): string {
  * True if the backend has a state for the environment.
  * @throws Error if the backend doesn't answer, or only has it in an organization of Pulumi Cloud that isn't the default
  */
-export function stackExists(target: NamedEnvironment): boolean {
+export function stateExists(target: NamedEnvironment): boolean {
   const { project, environment } = target;
   const { exists, otherOrganizations } = findStack(target);
   if (exists || otherOrganizations.length === 0) return exists;
@@ -160,7 +160,7 @@ function requireOwnState(target: NamedEnvironment): void {
 function refuseUnmovedState(target: NamedEnvironment): void {
   const file = ownStateFile(target);
   const hasResourcesInFolder = existsSync(file) && readFileSync(file).includes('"swarm:index:');
-  if (!hasResourcesInFolder || stackExists(target)) return;
+  if (!hasResourcesInFolder || stateExists(target)) return;
   throw new Failure({
     cause: `the state of ${target.environment} is in the folder .state, but the project is set to use another backend`,
     fix: `move it there: ${commandLine('state move')}`,
@@ -173,7 +173,7 @@ function refuseUnmovedState(target: NamedEnvironment): void {
  */
 function requireCloudStack(target: NamedEnvironment, isSalted: boolean): void {
   const { project, environment } = target;
-  if (stackExists(target)) return;
+  if (stateExists(target)) return;
   const hasHadState = isSalted || hasEncryptedValues(project.fileOf(environment).document);
   if (!hasHadState) return;
   const fixIfDeleted = needsKeyOfState(project.fileOf(environment).document)

@@ -9,17 +9,17 @@ import { type Project, removeRecord } from '../project';
 import { backendOf, createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
 import { exportState, importState } from '../pulumi/state';
 import { isPulumiCloud } from './backend-url';
-import { missingPassphrase, requireState, stackExists } from './presence';
+import { missingPassphrase, requireState, stateExists } from './presence';
 import { hasEncryptedValues, needsKeyOfState, usesPassphrase, withEncryptionOf, withoutSalt } from './salt';
 
 /**
  * Creates and selects the Pulumi stack, unless it exists.
  * @throws Error if its state, or the passphrase of the project's other environments, is only in another checkout
  */
-export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boolean }> {
+export async function createState(stack: NamedEnvironment): Promise<{ isNew: boolean }> {
   const { project, environment } = stack;
   requireState(stack);
-  if (stackExists(stack)) {
+  if (stateExists(stack)) {
     takeSalt(stack);
     return { isNew: false };
   }
@@ -29,7 +29,7 @@ export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boo
       `${environment} needs the passphrase of the other environments, which is not in this checkout`,
     );
   }
-  await initStack(stack);
+  await initState(stack);
   return { isNew: true };
 }
 
@@ -37,7 +37,7 @@ export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boo
  * Creates and selects an empty stack. Pulumi adds an encryption salt to the environment file, but would also reformat
  * the whole file. So it works on a copy, from which only the salt is taken over.
  */
-export async function initStack(stack: NamedEnvironment): Promise<void> {
+export async function initState(stack: NamedEnvironment): Promise<void> {
   const { project, environment } = stack;
   const file = project.fileOf(environment);
   const copy = copyOf(stack);
@@ -78,7 +78,7 @@ function secretsProviderOf({ project, environment }: NamedEnvironment): string |
 }
 
 /**
- * The second half of {@link initStack}: moves the salt from the copy into the environment file, and selects the stack.
+ * The second half of {@link initState}: moves the salt from the copy into the environment file, and selects the stack.
  * If an interrupted run has left a copy, this completes that run; without a copy, it does nothing.
  */
 function takeSalt(stack: NamedEnvironment): void {

@@ -9,7 +9,7 @@ import { BACKEND_HELP, backendNeeds, backendUrl } from './backend-url';
 import { moveStates } from './move';
 import { findStack, requirePassphrase } from './presence';
 import { needsKeyOfState } from './salt';
-import { initStack } from './stack';
+import { initState } from './stack';
 import { unlock } from './unlock';
 
 export function addState(program: Command): void {
@@ -42,7 +42,7 @@ export function addState(program: Command): void {
         });
       }
       requirePassphrase(target);
-      await initStack(target);
+      await initState(target);
       console.log(`${environment} has an empty state. To take its swarm over: ${commandLine('up', environment)}`);
     },
   );

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { portOrRange } from '../../../core/hosts/rules';
 import { allowedTraffic } from '../../../core/settings/host';
 import { about, inputWithStandIn, port, textLike } from '../values';
-import { membersOrNetwork, network } from './places';
+import { membersOrNetwork, network } from './values';
 
 const { error } = portOrRange;
 const portRange = textLike({ isGood: (text) => text.includes('-') && portOrRange.isGood(text), error });

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { serverName } from '../../../core/hosts/rules';
 import { nfsExport as exported, nfsMount as mounted } from '../../../core/settings/host';
 import { about, text, textLike } from '../values';
-import { exportedFolder, folder, folderInside, membersOrNetwork, option } from './places';
+import { exportedFolder, folder, folderInside, membersOrNetwork, option } from './values';
 
 const nfsExport = z.strictObject({
   path: folder.meta(about(exported.properties.path)),

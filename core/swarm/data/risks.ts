@@ -1,5 +1,5 @@
 /** Finds the settings with which a service keeps its data under docker compose, but loses or damages it in a swarm. */
-import { repositoryOf, withDigest } from '../../compose/image';
+import { hasDigest, repositoryOf, withDigest } from '../../compose/image';
 import { isBuiltOnNodes } from '../../registries';
 import type { Cause } from '../cause';
 import { hostnameOf } from '../services/hostnames';
@@ -114,9 +114,9 @@ function onlyContainerOf(name: string, inventory: Inventory): string | undefined
  * pulls a tag at each start of a task, so a crash could upgrade the database. The digest is that of the image on a
  * node. Returns undefined if the service needs no digest, or none is known.
  */
-export function imageToHold({ spec, image }: Workload): string | undefined {
+export function imageWithFixedDigest({ spec, image }: Workload): string | undefined {
   const tag = imageOf(spec);
-  if (tag.includes('@') || isBuiltOnNodes(tag) || !hasData(spec)) return undefined;
+  if (hasDigest(tag) || isBuiltOnNodes(tag) || !hasData(spec)) return undefined;
   const digest = image?.digests?.find((name) => repositoryOf(name) === repositoryOf(tag))?.split('@')[1];
   return digest && withDigest(tag, digest);
 }

@@ -138,7 +138,7 @@ export interface FreshNodes {
  * @param named the node that the user has chosen with --node
  * @throws Failure if no node qualifies
  */
-export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?: ApiNode): FreshNodes {
+export function freshNodes(service: ApiService, snapshot: SwarmSnapshot, named?: ApiNode): FreshNodes {
   const { ID, Spec } = service;
   const volumes = localNames(volumeMounts(Spec)).filter((volume) => !disposableOf(Spec).includes(volume));
   const homes = volumes.length === 0 ? snapshot.nodes : nodesWithVolumes(service, volumes, snapshot);

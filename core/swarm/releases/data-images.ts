@@ -4,7 +4,7 @@
  * version.
  */
 import { randomUUID } from 'node:crypto';
-import { hasName } from '../../compose/image';
+import { hasDigest, hasName } from '../../compose/image';
 import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import type { RecordConfig } from '../record-configs';
 import { imageOf, storageOf } from '../specs';
@@ -67,5 +67,5 @@ export function handedOverIn({ Spec: { Labels, Data = '' } }: Pick<ApiSwarmFile,
 
 function dataImageOf(spec: ServiceSpec): DataImage[] {
   const [image, storage] = [imageOf(spec), storageOf(spec.TaskTemplate)];
-  return image.includes('@') && storage.length > 0 ? [{ image, storage }] : [];
+  return hasDigest(image) && storage.length > 0 ? [{ image, storage }] : [];
 }

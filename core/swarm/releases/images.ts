@@ -1,4 +1,5 @@
 /** Decides which nodes need an image before tasks stop or start, and what it means if they can't get it. */
+import { hasDigest } from '../../compose/image';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { isBuiltOnNodes } from '../../registries';
 import { loadIn, rankNodes } from '../data/volumes/choose-nodes';
@@ -63,7 +64,7 @@ export function nodesAfterCopies(specs: readonly ServiceSpec[], needs: ImageNeed
  *   a node on which it was built by hand.
  */
 export function isPulledEarly({ spec, stopsOn }: Start): boolean {
-  return stopsOn.length > 0 || !imageOf(spec).includes('@');
+  return stopsOn.length > 0 || !hasDigest(imageOf(spec));
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Adds the file and line of a service in its compose file to messages about that service. */
+import { hasDigest } from '../../compose/image';
 import type { Cursor } from '../../compose/yaml/cursor';
 import { formatProblem } from '../../compose/yaml/source';
 import { type FailureParts, type Step } from '../../errors';
@@ -39,6 +40,6 @@ export function located(text: string, { stack = '', root }: FailedStack, service
 function locationOf(service: Cursor, missingImage: string | undefined): Cursor {
   const image = service.at('image');
   const isInOtherFile = image.problem('').file !== service.problem('').file;
-  const mayBeMisnamed = missingImage !== undefined && !missingImage.includes('@');
+  const mayBeMisnamed = missingImage !== undefined && !hasDigest(missingImage);
   return isInOtherFile && mayBeMisnamed ? image : service;
 }

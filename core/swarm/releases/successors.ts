@@ -3,7 +3,7 @@
  * can be taken back early. A "successor" is the new task that replaces a replica's old one.
  */
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
-import { placesOf } from '../services/rollout/failure-signs';
+import { groupBySlot } from '../services/rollout/failure-signs';
 import { isCurrent, isEnded, isWanted } from '../services/tasks';
 import type { SwarmSnapshot } from '../snapshot';
 
@@ -42,5 +42,5 @@ function tasksByReplica(
   { tasks, nodes }: Omit<SwarmSnapshot, 'services'>,
 ): (readonly ApiTask[])[] {
   const serviceTasks = tasks.filter(({ ServiceID }) => ServiceID === service.ID);
-  return [...placesOf(service, serviceTasks, new Map(nodes.map((node) => [node.ID, node]))).values()];
+  return [...groupBySlot(service, serviceTasks, new Map(nodes.map((node) => [node.ID, node]))).values()];
 }

@@ -1,5 +1,5 @@
 /** Decides which images and containers of a node no release needs any more. */
-import { repositoryOf } from '../../compose/image';
+import { hasDigest, repositoryOf } from '../../compose/image';
 import { STACK_LABEL } from '../../compose/objects';
 import type { ApiListedContainer, ApiListedImage, ApiService, ApiSwarmFile } from '../../docker/types';
 import { grouped } from '../../records';
@@ -71,7 +71,7 @@ function unusedImages(
   use: ImageUse,
 ): UnusedImage[] {
   const former = [...use.former, ...ended.map(({ Image }) => Image)];
-  const pulled = new Set(former.filter((image) => image.includes('@')).flatMap(namesOf));
+  const pulled = new Set(former.filter((image) => hasDigest(image)).flatMap(namesOf));
   const needed = new Set([...use.needed, ...use.built].flatMap(namesOf));
   const repositories = new Set(use.built.filter(isBuiltOnNodes).map(repositoryOf));
   const isOldBuild = (name: string): boolean =>
@@ -80,7 +80,7 @@ function unusedImages(
   const unused: UnusedImage[] = [];
   for (const image of images) {
     const digests = image.RepoDigests?.filter(isName) ?? [];
-    const tags = image.RepoTags?.filter((tag) => isName(tag) && !tag.includes('@')) ?? [];
+    const tags = image.RepoTags?.filter((tag) => isName(tag) && !hasDigest(tag)) ?? [];
     const users = containers.filter(({ ImageID }) => ImageID === image.Id);
 
     // Builds with the same result share an image, so each tag is judged by itself.

@@ -35,7 +35,7 @@ export class CrashWatch {
     for (const { ID } of started) if (!runningSince.has(ID)) runningSince.set(ID, now);
     const earlierCrashes = new Set([...first.values()].filter(isCrash).map(({ ID }) => ID));
     const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
-    const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places: slots }) => {
+    const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, slots }) => {
       const counted = [...slots].map(([slot, ofSlot]) => [slot, withoutOldCrashes(ofSlot, earlierCrashes)] as const);
       const circumstances = { tasks: snapshot.tasks, runningSince, excused: earlierCrashes };
       return [name, judgeCrashes(new Map(counted), now, circumstances)] as const;

@@ -22,7 +22,7 @@ import {
   describeChangingHostname,
   describeSecondWriter,
   describeUnmountedRows,
-  imageToHold,
+  imageWithFixedDigest,
 } from '../../../core/swarm/data/risks';
 import { mountLine } from '../../../core/swarm/data/undecided';
 import { isUp } from '../../../core/swarm/data/unnamed';
@@ -194,7 +194,7 @@ function riskySettings({ Spec }: ApiService, inventory: Inventory): ServiceFindi
 
 /** Reports a service with data whose image has only a tag, which swarm pulls again at each start of a task. */
 function movingTag({ Spec }: ApiService, inventory: Inventory): ServiceFinding[] {
-  const image = imageToHold(workloadOf(Spec, inventory));
+  const image = imageWithFixedDigest(workloadOf(Spec, inventory));
   if (image === undefined) return [];
   const cause = 'has data, but its image has no digest, so a crash or reboot may upgrade it';
   return [

@@ -150,7 +150,7 @@ function judgeTasks(
   const { Spec, UpdateStatus } = service;
   const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
   const judged = convergenceOf(service, paused.length > 0 ? asIfRestarted(service, tasks) : tasks, snapshot);
-  const { name, running, desired, line, errors, suspect, places: slots, states } = judged;
+  const { name, running, desired, line, errors, suspect, slots, states } = judged;
   const restarts = recentRestarts(slots, now);
   const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
   if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [stoppedForVolumes(service)] };

@@ -5,12 +5,12 @@ import { missingManagers, planUpdate } from '../../../core/swarm/membership/plan
 import { isReady } from '../../../core/swarm/nodes';
 import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
-import { waitReady, changeManagersAlone } from '../../../operations/access/nodes';
+import { waitReady, withManagersMutex } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { guardNode } from '../../../operations/data/guard';
 import { pinForDrain, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
-import { stockNode } from '../../../operations/update/activation';
+import { copyBuiltImagesTo } from '../../../operations/update/activation';
 import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations/update/stuck';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type Existing, type OperationContext } from '../../protocol/resource';
@@ -58,12 +58,12 @@ export async function changeMember(
   const apply = (wanted: NodeInputs, knownNodes?: ApiNode[]): Promise<void> =>
     inputs.role === old.outputs.role
       ? change(wanted, knownNodes)
-      : changeManagersAlone(run.access, inputs, context, () => change(wanted));
+      : withManagersMutex(run.access, inputs, context, () => change(wanted));
   const access = dataAccessIncluding(run, inputs, nodeId, context);
   const attempted = { subject: inputs.name, step: 'changing its availability', command: access.agreements.upCommand };
   const becomesActive = entryBefore?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active';
   // The node gets the images that no registry has, before it gets their tasks.
-  if (becomesActive) await stockNode(nodeId, access, context);
+  if (becomesActive) await copyBuiltImagesTo(nodeId, access, context);
   if (wantsDrain === wasDrained) {
     // No drain begins or ends. The node list is reused, unless the node wasn't Ready: `isStillMember` may have waited
     // for it since.
@@ -153,7 +153,7 @@ async function restartIfStuck(
     await restartStuckEngine(machine, engineSeconds, context);
     await waitForEngine(run.access, inputs, engineSeconds, context);
   };
-  await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, restart) : restart());
+  await (inputs.role === 'manager' ? withManagersMutex(run.access, inputs, context, restart) : restart());
 }
 
 /** Waits before a demotion until the new managers have joined, so that the number of managers never gets too small. */

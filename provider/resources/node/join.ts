@@ -10,10 +10,10 @@ import { engineVersionOf, sameVersionFix } from '../../../core/swarm/split-encry
 import { memberHarms } from '../../../core/swarm/takeover/nodes';
 import type { Access, ConnectedMachine } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
-import { changeManagersAlone } from '../../../operations/access/nodes';
+import { withManagersMutex } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
-import { stockNode } from '../../../operations/update/activation';
+import { copyBuiltImagesTo } from '../../../operations/update/activation';
 import { IncompleteError, type OperationContext } from '../../protocol/resource';
 import { assertHarmless } from '../../run/outages/override';
 import type { RunParts } from '../../run/run';
@@ -66,7 +66,7 @@ export async function joinSwarm(
       nodeId: ownEntry?.ID,
       entry: ownEntry,
       remotes: reachableManagers(observed),
-      beforeActivation: (id: string) => stockNode(id, dataAccessIncluding(run, inputs, id, context), context),
+      beforeActivation: (id: string) => copyBuiltImagesTo(id, dataAccessIncluding(run, inputs, id, context), context),
     };
     const execute = (): Promise<string | undefined> => executeSteps(run.access, steps, target, context);
     const joins = steps.some(({ kind }) => kind === 'join');
@@ -82,7 +82,7 @@ export async function joinSwarm(
       throw new Error(`${inputs.name}: internal error: the plan for this node has no step that joins the swarm`);
     return joined;
   };
-  const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, join) : join());
+  const nodeId = await (inputs.role === 'manager' ? withManagersMutex(run.access, inputs, context, join) : join());
   await restorePins(run.access, inputs, nodeId, volumes, context);
   await giveBackupNotes(run, inputs, nodeId, context);
   return nodeId;

@@ -10,7 +10,7 @@ import { stackOf } from '../../../core/swarm/specs';
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { type RunOnManager, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS, withDefaultLimits } from '../../../operations/access/limits';
-import { waitDown, changeManagersAlone } from '../../../operations/access/nodes';
+import { waitDown, withManagersMutex } from '../../../operations/access/nodes';
 import { serviceLossError } from '../../../operations/access/ownership';
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
@@ -115,7 +115,7 @@ export class Removals {
     };
     const removal = (): Promise<Observation<MembershipStep[]>> => this.changeManagers(target, context);
     const remainingSteps = await waitUntil(wait, context, () =>
-      role === 'manager' ? changeManagersAlone(this.run.access, inputs, context, removal) : removal(),
+      role === 'manager' ? withManagersMutex(this.run.access, inputs, context, removal) : removal(),
     );
     await executeSteps(this.run.access, remainingSteps, target, context);
   }

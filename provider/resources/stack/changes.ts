@@ -19,7 +19,7 @@ import { overlap, startsWith } from '../../../core/compose/yaml/paths';
 import { newRouteLines, followsFromRoutes, routeLine } from '../../../core/https/route-labels';
 import { isHttpsStack, ROUTES_SERVICE } from '../../../core/https/sites';
 import { hasStandIn } from '../../../core/stand-ins';
-import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
+import { secretPathsInModel, pathInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
 import { type Fingerprint } from '../../../core/swarm/releases/fingerprint';
@@ -45,7 +45,7 @@ export function stackChanges(
 ): Record<PropertyPath, PropertyChange> {
   const { inputs, outputs } = old;
   const { model = UNKNOWN } = news;
-  const secretModelPaths = secretPlaces(secretPaths);
+  const secretModelPaths = secretPathsInModel(secretPaths);
   // Changes below a secret path are merged into one, as even the keys there are secret.
   const declared =
     model === UNKNOWN
@@ -78,7 +78,7 @@ export function modelChanges(old: ExistingStack, model: object): StackChange[] {
  * `services.web.ports.0.target` becomes an update of `services.web.ports`.
  */
 function atStoredPath({ keys, kind }: Pick<StackChange, 'keys' | 'kind'>): Pick<StackChange, 'keys' | 'kind'> {
-  const storedPath = placeInState(keys);
+  const storedPath = pathInState(keys);
   return storedPath.length < keys.length ? { keys: storedPath, kind: 'update' } : { keys, kind };
 }
 
@@ -95,7 +95,7 @@ export function describeStack(
 ): string[] {
   const { model = UNKNOWN } = news;
   if (model === UNKNOWN) return old ? ['compose file: [unknown]'] : [];
-  const secretModelPaths = secretPlaces(secretPaths);
+  const secretModelPaths = secretPathsInModel(secretPaths);
   if (!old) {
     const hasSecretNames = (section: string): boolean =>
       secretModelPaths.some((secretPath) => startsWith([section], secretPath));

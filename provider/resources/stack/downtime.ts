@@ -10,7 +10,7 @@ import {
   hasMeshPort,
   isAwayDuringUpdate,
   reasonToStopFirst,
-  wishToGoBack,
+  rollbackSettingOf,
   writtenOnNode,
 } from '../../../core/compose/start-first';
 import { parseDuration } from '../../../core/compose/units';
@@ -109,7 +109,7 @@ export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, chan
     const isPulled = isPullAsked(old, news) && !isBuiltOnNodes(service.image);
     const hasData = storageIn(old.outputs.name, model, service).length > 0 || isRecorded(name, old.outputs);
     if (!(isChanged || isPulled) || !hasData || service.deploy.mode.endsWith('-job')) continue;
-    const rollbackSetting = wishToGoBack(service, model, getResolved(news.startFirst) === true);
+    const rollbackSetting = rollbackSettingOf(service, model, getResolved(news.startFirst) === true);
     const slow = isBuiltOnNodes(service.image)
       ? 'gets another base image and isn’t ready in time'
       : 'isn’t ready in time';

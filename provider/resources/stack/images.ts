@@ -1,5 +1,12 @@
 /** Finds the digests of images, so that all nodes run the same version. */
-import { normalImage, platformsOf, type ResolvedImage, withDigest, hasName } from '../../../core/compose/image';
+import {
+  hasDigest,
+  hasName,
+  normalImage,
+  platformsOf,
+  type ResolvedImage,
+  withDigest,
+} from '../../../core/compose/image';
 import { type EngineApi } from '../../../core/docker/engine-api';
 import type { ApiService, ServiceSpec, TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
@@ -97,7 +104,7 @@ export async function findImages(
     if (failure !== undefined) {
       context.status(`looking up ${chosen} failed: ${failure}`);
       const failures = mayBeHandMade(keptImage ?? tag, failure) ? handMadeTags : failedTags;
-      if (isPull && !tag.includes('@')) failures.set(tag, failure);
+      if (isPull && !hasDigest(tag)) failures.set(tag, failure);
     }
     // Without an answer of a registry, a service keeps its image, and a new one gets the bare tag.
     if (keptImage === undefined) return [service, { image: tag, platforms: [] }];
@@ -142,9 +149,7 @@ async function inheritedImages(
  * @param image with its digest, if it has ever had one
  */
 function mayBeHandMade(image: string, failure: string): boolean {
-  return (
-    !image.includes('@') && (registryOf(image) === DOCKER_HUB || /(manifest|name) unknown|not found/i.test(failure))
-  );
+  return !hasDigest(image) && (registryOf(image) === DOCKER_HUB || /(manifest|name) unknown|not found/i.test(failure));
 }
 
 /** @param failures the error for each tag */

@@ -28,7 +28,7 @@ import {
   sourcesOf,
 } from '../../../core/hosts/published-ports';
 import { grouped, isRecord } from '../../../core/records';
-import { secretPlaces } from '../../../core/state/stack-encoding';
+import { secretPathsInModel } from '../../../core/state/stack-encoding';
 import { type PropertyPath } from '../../../core/state/values';
 import { addressOf, hostnameOf } from '../../../core/swarm/nodes';
 import { type PreviewInputs } from '../../protocol/resource';
@@ -46,7 +46,7 @@ type Secrets = ReadonlySet<PropertyPath>;
  */
 export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secrets = new Set()): Exposure {
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
-  const secrets = secretPlaces(secretPaths);
+  const secrets = secretPathsInModel(secretPaths);
   const ports = Object.entries(services).flatMap(([key, service]) => {
     const known = isRecord(service) ? getResolved(service.ports) : undefined;
     const isSecret = secrets.some((secretPath) => overlap(['services', key, 'ports'], secretPath));

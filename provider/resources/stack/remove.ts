@@ -10,7 +10,12 @@ import { changeService, viewStack } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { endHandovers, handOverDataImages } from '../../../operations/release/data-images';
 import { removeIfFree } from '../../../operations/release/networks';
-import { describeHeld, type Held, removeNetworks, removeStackObjects } from '../../../operations/release/removal';
+import {
+  describeNetworkInUse,
+  type NetworkInUse,
+  removeNetworks,
+  removeStackObjects,
+} from '../../../operations/release/removal';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
@@ -53,9 +58,9 @@ export async function removeStack(
     fix: 'the services are removed; list what is left with `docker stack ps` and `docker network ls`',
   };
   const begun = Date.now();
-  const check = (): Promise<Observation<Held[]>> => tryRemovingNetworks(run, stack, begun, onManager, context);
+  const check = (): Promise<Observation<NetworkInUse[]>> => tryRemovingNetworks(run, stack, begun, onManager, context);
   try {
-    for (const networkInUse of await waitUntil(wait, context, check)) context.warn(describeHeld(networkInUse));
+    for (const networkInUse of await waitUntil(wait, context, check)) context.warn(describeNetworkInUse(networkInUse));
   } catch (error) {
     context.warn(messageOf(error));
   }
@@ -77,10 +82,10 @@ async function tryRemovingNetworks(
   begun: number,
   onManager: RunOnManager,
   context: OperationContext,
-): Promise<Observation<Held[]>> {
+): Promise<Observation<NetworkInUse[]>> {
   const remaining = await onManager((manager) => removeNetworks(manager, stack, context));
   // A stack that waits for this removal can't leave the network yet. That stack's deployment removes the network later.
-  const waitsForUs = ({ holder }: Held): boolean =>
+  const waitsForUs = ({ holder }: NetworkInUse): boolean =>
     holder !== undefined && run.handOver.waitsForRemovalOf(holder, stack);
   const postponed = remaining.held.filter(waitsForUs);
   const inUse = remaining.held.filter((one) => !waitsForUs(one));
@@ -90,9 +95,9 @@ async function tryRemovingNetworks(
   );
   for (const one of urgent) await disconnect(one, onManager, context);
 
-  const nameOf = ({ network }: Held): string => network.Name;
+  const nameOf = ({ network }: NetworkInUse): string => network.Name;
   const beingRemoved = [...remaining.left, ...urgent.map(nameOf)];
-  const isStillToBeDeployed = ({ holder }: Held): boolean =>
+  const isStillToBeDeployed = ({ holder }: NetworkInUse): boolean =>
     holder !== undefined && run.handOver.canWaitFor(holder, stack);
   const isEarly = Date.now() - begun < SHARED_NETWORK_SECONDS * 1000;
   const mayBeFreed = inUse.length > 0 && (isEarly || (!run.failures.isRunEnding && inUse.some(isStillToBeDeployed)));
@@ -127,7 +132,11 @@ function isClaimed({ Name, IPAM }: ApiNetwork, claims: ReadonlySet<string>): boo
 }
 
 /** Takes the proxies off a network. Their routes change with the stack, so their deployment follows in this run. */
-function disconnect({ network, service }: Held, onManager: RunOnManager, context: OperationContext): Promise<void> {
+function disconnect(
+  { network, service }: NetworkInUse,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<void> {
   return changeService(onManager, service.ID, context, (spec) => {
     const Networks = spec.TaskTemplate.Networks?.filter(({ Target }) => Target !== network.Id);
     return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } };

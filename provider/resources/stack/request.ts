@@ -5,7 +5,7 @@
  */
 import type { SwarmObject } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
-import { wishToGoBack } from '../../../core/compose/start-first';
+import { rollbackSettingOf } from '../../../core/compose/start-first';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
 import type { ApiNetwork, ServiceSpec } from '../../../core/docker/types';
 import { servicePorts } from '../../../core/hosts/published-ports';
@@ -90,7 +90,7 @@ export async function requestOf(
   const external = mounts.filter(({ key }) => model.volumes[key]?.external).map(({ volume }) => volume);
   // These services keep a new image that is slow to start on their data, as the compose file asks for no rollback.
   const withoutRollbackSetting = Object.entries(model.services).filter(
-    ([, one]) => !wishToGoBack(one, model, startFirst),
+    ([, one]) => !rollbackSettingOf(one, model, startFirst),
   );
   return {
     purpose: {

@@ -8,7 +8,7 @@
 import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
-import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
+import { secretPathsInModel, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import { outlineOf } from '../../../core/swarm/data/volumes/outline';
 import type {
@@ -76,7 +76,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ) {}
 
   readable({ name, model }: PreviewInputs<StackInputs>, secretPaths: ReadonlySet<PropertyPath>): Readable {
-    return readableOf(secretPaths.has('name') ? undefined : getResolved(name), model, secretPlaces(secretPaths));
+    return readableOf(secretPaths.has('name') ? undefined : getResolved(name), model, secretPathsInModel(secretPaths));
   }
 
   check(inputs: PreviewInputs<StackInputs>, context: CheckContext): CheckResult {

@@ -1,5 +1,5 @@
 /** Decides which outputs of a stack Pulumi has to store as secrets. */
-import { secretPlaces } from '../../../core/state/stack-encoding';
+import { secretPathsInModel } from '../../../core/state/stack-encoding';
 import { childPath, type PropertyPath } from '../../../core/state/values';
 import { type WithUnknowns } from '../../protocol/resource';
 import { type StackOutputs } from './state/properties';
@@ -16,7 +16,7 @@ export function secretOutputs(
   secretInputs: ReadonlySet<PropertyPath>,
   { deployed, rolledBackTo }: WithUnknowns<Partial<StackOutputs>> & object,
 ): ReadonlySet<PropertyPath> {
-  const secretModelPaths = secretPlaces(secretInputs);
+  const secretModelPaths = secretPathsInModel(secretInputs);
   const hasFailed = typeof deployed === 'object' && Object.keys(deployed).length === 0;
   const mayShowOlderModel = hasFailed || rolledBackTo !== undefined;
   const areAllServicesSecret =

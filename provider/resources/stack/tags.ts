@@ -3,7 +3,7 @@
  * services keep. By default a service keeps its digest, even if its tag has moved on. The user asks for newer images by
  * giving the stack's setting `pull` a new value.
  */
-import { hasName, normalImage } from '../../../core/compose/image';
+import { hasDigest, hasName, normalImage } from '../../../core/compose/image';
 import { type ServiceModel, type StackModel } from '../../../core/compose/model';
 import { mountsOf } from '../../../core/compose/swarm-spec/mounts';
 import { grouped } from '../../../core/records';
@@ -61,7 +61,7 @@ export function keptImages(model: StackModel, imageOf: (service: string) => stri
       return image !== undefined && hasName(image, tag) ? image : undefined;
     };
     const images = [...withData, ...services].flatMap((service) => ownImage(service) ?? []);
-    const shared = images.find((image) => image.includes('@')) ?? images[0];
+    const shared = images.find((image) => hasDigest(image)) ?? images[0];
     if (shared === undefined) return [];
     return services.map((service) => {
       const dataImage = withData.includes(service) ? ownImage(service) : undefined;
@@ -88,7 +88,7 @@ export function tagLines(
   const model = isResolved(news.model) ? (news.model as StackModel) : before.inputs.model;
   const withPublicImage = (services: readonly string[]): string[] =>
     services.filter((service) => !isSecret(['services', service, 'image']));
-  const movableTags = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !tag.includes('@')) : [];
+  const movableTags = model ? usersOfTags(model).filter(({ tag }) => !isBuiltOnNodes(tag) && !hasDigest(tag)) : [];
   if (isPullAsked(before, news)) {
     return [
       'images: looking up all tags again (tasks are replaced if a tag has a newer image)',

@@ -1,6 +1,6 @@
 /** Which variables of `fromEnvironment` a run does without, and what it takes instead. */
 import { substitutesFor, unsetOutside } from '../../../command/project/substitutes';
-import { pathText } from '../../../config/file/places';
+import { pathText } from '../../../config/file/locations';
 import { referencesIn } from '../../../config/file/references';
 import type { StoredResource } from '../../../core/state/exported';
 

@@ -1,6 +1,6 @@
 /** What is to be set up on which host, and what it is told of the others. */
 import * as pulumi from '@pulumi/pulumi';
-import { Host, type HostSettings, type OwnSettings } from '../../../components/hosts';
+import { Host, type HostSettings, type PerHostSettings } from '../../../components/hosts';
 import { HostPlan } from '../../../components/hosts/plan';
 import { existingMachine, managerAt, preflightOf } from '../../support/machines';
 import { record, Secret, secret, UNKNOWN, type Recording, type RecordOptions } from '../../support/record';
@@ -13,7 +13,7 @@ const outputs: NonNullable<RecordOptions['outputs']> = ({ type }) =>
 /** The hosts node1 and node2, with settings of all and of node1. */
 async function hosts(
   settings: HostSettings,
-  own: OwnSettings = {},
+  own: PerHostSettings = {},
   options: RecordOptions = {},
 ): Promise<Recording<void>> {
   const program = (): void => {

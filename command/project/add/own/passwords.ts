@@ -7,7 +7,7 @@ import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { page } from '../../../../core/command-line';
-import { placesOf } from '../../../../core/compose/flow';
+import { modelPathsOf } from '../../../../core/compose/flow';
 import { looksSecret } from '../../../../core/compose/from-swarm/variables';
 import { isPublic } from '../../../../core/compose/hidden-values';
 import { parseDotenv } from '../../../../core/compose/load/dotenv';
@@ -58,7 +58,7 @@ export function findPasswords(
 function dotenvValues({ root, readable }: ParsedCompose): DotenvValues {
   const { uses } = root.source;
   const { variables, origins } = root.scope;
-  const inPublicKeys = uses.filter((use) => placesOf(use).some(isPublic)).flatMap(({ names }) => names);
+  const inPublicKeys = uses.filter((use) => modelPathsOf(use).some(isPublic)).flatMap(({ names }) => names);
   const publicNames = new Set([...inPublicKeys, PROFILES_VARIABLE]);
   const used = new Set([...uses.flatMap(({ names }) => names), ...publicNames]);
   const values = [...origins.keys()]

@@ -3,7 +3,7 @@
  * image that wrote the data, as its tag may stand for the next major version by now.
  */
 import { createHash } from 'node:crypto';
-import { hasName, withDigest } from '../../../compose/image';
+import { hasDigest, hasName, withDigest } from '../../../compose/image';
 import { originOf } from '../../../docker/build/promoted-name';
 import { isBuiltOnNodes } from '../../../registries';
 import { type Cause } from '../../cause';
@@ -112,8 +112,4 @@ function forOtherTag(
   if (!isDatabase || !isAvailable) return { warning: cause };
   const formerTag = former.replace(/(?<=:[^/:]+)@.*/, '');
   return { refusal: { cause, fix: `set \`image: ${formerTag}\` for the restore, and upgrade afterwards` } };
-}
-
-function hasDigest(image: string): boolean {
-  return image.includes('@');
 }

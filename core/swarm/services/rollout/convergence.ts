@@ -31,7 +31,7 @@ import {
   type FailedPull,
   failedPullOf,
   meantToRunOnce,
-  placesOf,
+  groupBySlot,
   suspectAmong,
   type TasksBySlot,
   unsatisfiable,
@@ -64,7 +64,7 @@ export interface ServiceConvergence {
   /** Errors of tasks and of swarm, without duplicates. */
   errors: string[];
   /** The tasks of its current version, by slot. */
-  places: TasksBySlot;
+  slots: TasksBySlot;
   /** The task whose container, node or log may show why the service fails. */
   suspect?: ApiTask;
   /** What the container of `suspect` has shown, if it was read already. */
@@ -200,7 +200,7 @@ function judge(
       ? desiredOfGlobalJob(current, isOnUsableNode)
       : desiredOf(service, nodes);
   // Counts slots, not tasks: after a crash in a start-first update, the update and the restart policy both add a task.
-  const running = service.Spec.Mode.Replicated ? placesOf(service, done, byId).size : done.length;
+  const running = service.Spec.Mode.Replicated ? groupBySlot(service, done, byId).size : done.length;
   const update = updateOf(service, touched.get(service.ID));
   const hasOnlyDesiredTasks = running === desired && oldCount === 0;
   const hasUpdateSucceeded = !update.inProgress && update.errors.length === 0;
@@ -213,10 +213,10 @@ function judge(
   // After a rollback, the failed tasks aren't current any more, but their errors are the cause.
   const tried = update.isRolledBack ? recent : recentOfCurrentSpec;
   const failures = tried.filter(isFailed);
-  const slots = placesOf(service, recentOfCurrentSpec, byId);
+  const slots = groupBySlot(service, recentOfCurrentSpec, byId);
   // A replica on a node that is down still counts, because swarm replaces it.
   const alive = tasks.filter((task) => isWanted(task) && (isOnUsableNode(task) || !isGlobal(service.Spec.Mode)));
-  const emptySlots = desired - placesOf(service, [...alive, ...done], byId).size;
+  const emptySlots = desired - groupBySlot(service, [...alive, ...done], byId).size;
   const ended = endedForGood(service, slots, emptySlots);
   const problems = [
     ...crashLoops(service, slots),
@@ -235,7 +235,7 @@ function judge(
     ...updateTimingOf(service),
     line: lineOf(service, { desired, running, waiting, old: oldCount, byId, updating: update.inProgress }),
     errors: [...new Set([problems, lostNode?.cause ?? [], taskErrors([...failures, ...waiting], byId)].flat())],
-    places: slots,
+    slots,
     suspect: suspectAmong(service, tried, waiting),
     unaddressed: [...waiting, ...failures].find(lacksAddresses),
     failedPull: failedPullOf(failures),

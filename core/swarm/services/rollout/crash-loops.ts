@@ -13,8 +13,8 @@ import { recentCrashLoops } from './failure-signs';
 export function crashingServices({ services, tasks, nodes }: SwarmSnapshot, now: number): ServiceConvergence[] {
   const longRunning = services.filter(({ Spec }) => !isAnyJob(Spec));
   const judged = judgeConvergence(longRunning, tasks, nodes).services;
-  return judged.filter(({ places: tasksByReplica, running, desired, failed }) => {
-    if (running < desired) return failed && [...tasksByReplica.values()].flat().some(isCrash);
-    return recentCrashLoops(tasksByReplica, now).length > 0;
+  return judged.filter(({ slots, running, desired, failed }) => {
+    if (running < desired) return failed && [...slots.values()].flat().some(isCrash);
+    return recentCrashLoops(slots, now).length > 0;
   });
 }

@@ -23,9 +23,9 @@ const WARM_UP_MS = 30_000;
 export type CrashVerdict =
   | { kind: 'none' }
   /** The successor has to run for `seconds` more. The countdown begins when it is running. */
-  | { kind: 'waiting'; crash: ApiTask; place: string; count: number; seconds: number }
-  | { kind: 'outlasted'; crash: ApiTask; place: string; count: number }
-  | { kind: 'repeated'; crash: ApiTask; place: string; count: number };
+  | { kind: 'waiting'; crash: ApiTask; slot: string; count: number; seconds: number }
+  | { kind: 'outlasted'; crash: ApiTask; slot: string; count: number }
+  | { kind: 'repeated'; crash: ApiTask; slot: string; count: number };
 
 export interface Circumstances {
   /** The tasks of the swarm, to tell whether another service was starting at the time of a crash. Default: none. */
@@ -79,7 +79,7 @@ function judgeSlot(
   const crashes = slotTasks.filter(isCrash);
   const crash = lastOf(crashes);
   if (!crash) return { kind: 'none' };
-  const details = { crash, place: slot, count: crashes.length };
+  const details = { crash, slot, count: crashes.length };
   const limit = tasks.some((task) => wasStartingAt(crash, task)) ? CRASH_LOOP : 2;
   if (crashes.length >= limit) return { kind: 'repeated', ...details };
   // A later task that has exited with 0 ends the trial too: a worker that exits after each batch never runs for long.

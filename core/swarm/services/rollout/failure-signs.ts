@@ -28,7 +28,7 @@ export const CRASH_LOOP = 3;
 export type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
 
 /** Groups tasks by slot: by replica number, which starts at 0 for a job, or by node for a global service. */
-export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): TasksBySlot {
+export function groupBySlot({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): TasksBySlot {
   if (isGlobal(Spec.Mode)) return Map.groupBy(tasks, (task) => `the task on ${nodeNameOf(task, nodes) ?? 'no node'}`);
   return Map.groupBy(tasks, ({ Slot = 0 }) => `replica ${Slot}`);
 }

@@ -45,18 +45,18 @@ export class RolloutProgress {
   judge(convergence: Convergence, now: number, tasks: readonly ApiTask[] = []): RolloutOutcome {
     if (convergence.failed) return { done: convergence };
     this.noteProgress(convergence, now);
-    const crashesOf = ({ places: slots }: ServiceConvergence): CrashVerdict =>
+    const crashesOf = ({ slots }: ServiceConvergence): CrashVerdict =>
       judgeCrashes(slots, now, { tasks, runningSince: this.runningSince, excused: this.options.excused });
     const judged = withFailures(convergence, (service) => {
       const crashes = crashesOf(service);
-      return crashes.kind === 'repeated' ? `${crashes.place} failed ${crashes.count} times` : undefined;
+      return crashes.kind === 'repeated' ? `${crashes.slot} failed ${crashes.count} times` : undefined;
     });
     if (judged.failed) return { done: judged };
     // After a single crash, the task that replaces the crashed one has to keep running for a while: its "trial".
     const trials = convergence.services.flatMap((service) => {
       const crashes = crashesOf(service);
       if (!this.options.lasting || crashes.kind !== 'waiting') return [];
-      const hasSuccessor = service.places.get(crashes.place)?.some(({ ID }) => service.tasks.includes(ID));
+      const hasSuccessor = service.slots.get(crashes.slot)?.some(({ ID }) => service.tasks.includes(ID));
       return hasSuccessor ? [describeTrial(service.name, crashes)] : [];
     });
     // The wait for a running successor has a bound of its own, so it doesn't count towards the time limit.

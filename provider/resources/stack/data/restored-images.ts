@@ -3,7 +3,7 @@
  * (core/swarm/data/restore/images.ts). For example, `postgres:latest` was version 17 then, and is 18 now. The service
  * gets the digest of 17, as 18 can't read the data.
  */
-import { normalImage } from '../../../../core/compose/image';
+import { hasDigest, normalImage } from '../../../../core/compose/image';
 import { StepError } from '../../../../core/errors';
 import { isHttpsStack } from '../../../../core/https/sites';
 import { restoreRequest } from '../../../../core/restore-request';
@@ -45,7 +45,7 @@ export async function restoredImages(
     if (backups.length === 0) continue;
     const former = formerImage(declared, backups, digests);
     // Only an image with a digest is looked for.
-    const pullFailure = former?.includes('@') ? await whyMissing(former) : undefined;
+    const pullFailure = former && hasDigest(former) ? await whyMissing(former) : undefined;
     const choice = chooseImage(declared, former, pullFailure);
     if (choice.image) images.set(key, choice.image);
     if (choice.warning) context.warn(choice.warning);

@@ -7,7 +7,7 @@
  */
 import { overlap } from '../../../../core/compose/yaml/paths';
 import { isRecord, mapValues, ownValue } from '../../../../core/records';
-import { secretPlaces } from '../../../../core/state/stack-encoding';
+import { secretPathsInModel } from '../../../../core/state/stack-encoding';
 import { childPath, type PropertyPath } from '../../../../core/state/values';
 import { type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
 import { type Diff, type PropertyChange } from '../../../protocol/resource';
@@ -18,7 +18,7 @@ export type Replicas = Record<string, number>;
 /** Returns the counts of the replicated services, without those that are unknown or secret. */
 export function declaredReplicas(model: unknown, secretPaths: readonly PropertyPath[]): Replicas {
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
-  const secrets = secretPlaces(new Set(secretPaths));
+  const secrets = secretPathsInModel(new Set(secretPaths));
   const counts = Object.entries(services).flatMap(([name, service]) => {
     const { mode, replicas } = isRecord(service) && isRecord(service.deploy) ? service.deploy : {};
     const isSecret = secrets.some((secretPath) => overlap(['services', name, 'deploy', 'replicas'], secretPath));

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
-import { placesOf, valueAt } from '../../../../config/file/edit';
+import { pathsWhere, valueAt } from '../../../../config/file/edit';
 import { follow, merge, omit, sourcesOf } from '../../../../config/file/merge';
-import { pathText } from '../../../../config/file/places';
+import { pathText } from '../../../../config/file/locations';
 import { isRecord } from '../../../../core/records';
 
 const RUNS = { seed: 44, numRuns: 300 };
@@ -16,7 +16,7 @@ const { settings } = fc.letrec<{ settings: Record<string, unknown>; value: unkno
   }),
 }));
 const files = fc.array(settings, { minLength: 1, maxLength: 4 });
-const leavesOf = (value: unknown) => placesOf(value, (one) => !isRecord(one));
+const leavesOf = (value: unknown) => pathsWhere(value, (one) => !isRecord(one));
 
 it('mappings are merged, and lists, texts and encrypted values replace', () => {
   const shared = { map: { a: 1, b: 2 }, list: [1, 2], text: 'a', secret: { a: 1 }, site: 'web:80' };

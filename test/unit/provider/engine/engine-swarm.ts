@@ -5,7 +5,7 @@ import type { ApiInfo, ApiNode, ApiSwarm, ApiTask, NodeSpec } from '../../../../
 import type { Access, LiveManager } from '../../../../operations/access/access';
 import { withDefaultLimits, type Limits } from '../../../../operations/access/limits';
 import { Mutexes } from '../../../../operations/access/mutex';
-import { changeManagersAlone } from '../../../../operations/access/nodes';
+import { withManagersMutex } from '../../../../operations/access/nodes';
 import { type EngineChange, EngineUpdater } from '../../../../operations/update/engine-updater';
 import { RollingUpdate } from '../../../../operations/update/rolling-update';
 import { aNode, aService, aTask, type NodeTraits } from '../../core/swarm/builders';
@@ -42,7 +42,7 @@ export class FakeSwarm {
 
   /** Another resource of the same run makes a manager a worker, which takes a while. */
   async demote(name: string, milliseconds: number): Promise<void> {
-    await changeManagersAlone(this.access, { clusterId: 'its id' }, this.context, async () => {
+    await withManagersMutex(this.access, { clusterId: 'its id' }, this.context, async () => {
       await pass(milliseconds);
       this.find(`id-${name}`).ManagerStatus = undefined;
       this.steps.push(`${name} demoted`);

@@ -5,7 +5,7 @@ import { withSchedule } from '../../../../../core/swarm/schedules/marks';
 import {
   entrypointOf,
   freshName,
-  freshPlaces,
+  freshNodes,
   freshSpec,
   IMAGE_SHELL,
   isStale,
@@ -87,7 +87,7 @@ describe('the node of a fresh container', () => {
 
   function places(service: ApiService, tasks: ApiTask[] = [], named?: ApiNode, nodes = [a, b, c]): string {
     try {
-      const { nodes: found, unlocated } = freshPlaces(service, { services: [service, pinned], tasks, nodes }, named);
+      const { nodes: found, unlocated } = freshNodes(service, { services: [service, pinned], tasks, nodes }, named);
       return [...found.map(nameOf), ...unlocated].join(' ');
     } catch (error) {
       return String(error);

@@ -6,7 +6,7 @@ import { CONFIG_KEY } from './environment-file';
  * `environment dev: nodes[0]` for a program.
  * @param source the environment file, or `environment <name>` if the program passes the environment itself
  */
-export function placeIn(source: string, path: string): string {
+export function locationIn(source: string, path: string): string {
   const isFile = source.endsWith('.yaml');
   const prefix = isFile ? [source, CONFIG_KEY] : [source];
   if (path === '') return prefix.join(': ');
