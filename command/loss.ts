@@ -47,6 +47,7 @@ export function presentMachines(target: NamedEnvironment, resources: readonly St
     const keyInFile = entry?.hostKey;
     // With `network` settings, a machine answers at `host` only until it has got its fixed `address`.
     const mayHaveLeftHost = (entry?.network ?? hosts?.network) !== undefined && host !== entry?.address;
+    // The file isn't validated, so a host or key may be a mapping such as `{ secure: … }`, which is unusable here.
     if (typeof host !== 'string' || typeof keyInFile === 'object' || mayHaveLeftHost)
       return { ...stored, isDeclared: false, hasMoved: false, hasDeclaredKey: false };
     const port = entry?.port ?? ssh?.port ?? old.port;
@@ -80,6 +81,7 @@ export async function explainLoss(
     return new Failure({ cause, fix }, { cause: error });
   }
   const hasNoNodes = hasCode(error, 'no-nodes');
+  // After a refused login, no machine is probed, as another try could lock the user out.
   const hasNoManager = error instanceof NoManager && !error.isLoginRefused;
   if (!hasNoNodes && !hasNoManager) return error;
   const storedEnvironment = storedEnvironmentIn(agreementsOf(running), resources);

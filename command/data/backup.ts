@@ -284,8 +284,8 @@ async function verifyBackups(
         try {
           const size = await restoreStep(await logIn(verifier), 'verify', 'verify', backup, signal);
           const isListed = Object.hasOwn(node.backup.volumes ?? {}, backup.name);
-          // An empty backup gets a warning if its volume is in use, and is only saved because `backup.volumes` lists
-          // it.
+          // Warns of an empty backup if a container ran on the volume, and only `backup.volumes` asks for it. The
+          // volumes of stacks are saved without being listed, and get no warning.
           const isUseless =
             size === 'no files' &&
             backup.usage === 'in use' &&

@@ -91,6 +91,7 @@ async function begin(target: CommandTarget, before: Date | undefined): Promise<R
     : undefined;
   // Another `--before` starts a new restore with a new id, as when the first attempt found no backups before its time.
   const isNew = !earlier || (before && before.getTime() !== earlier.before?.getTime());
+  // `earlier` overrides `lost`, as the first attempt has already removed the lost swarm from the state.
   const record = isNew ? { ...lost, ...earlier, id: new Date().toISOString(), before } : earlier;
   writeRestoreRecord(target, record);
   if (lost) forgetMachines(target, earlier !== undefined);
@@ -144,6 +145,8 @@ async function inspectLostSwarm(
   }
   return {
     digests: digestsIn(resources),
+    // The volumes and folders that are left on the machines. A probe is `no manager` if its machine answers, and
+    // manages no swarm.
     surviving: probes.flatMap((one) => (one.kind === 'no manager' ? one.data : [])),
   };
 }

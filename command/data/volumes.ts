@@ -40,7 +40,8 @@ export function addVolumes(program: Command): void {
 function volumesTable({ copies, kept }: VolumeList): string {
   if (copies.length + kept.length === 0) return 'No volumes were found.';
   const size = (bytes: number | null): string => (bytes === null ? 'unknown' : sizeText(bytes));
-  // A volume with copies on the disks of several nodes gets a remark such as `; on 2 nodes`.
+  // A volume with copies on the disks of several nodes gets a remark such as `; on 2 nodes`. A copy doesn't count if
+  // its files are elsewhere, as on NFS (`not local`), or if its node has left the swarm (`lost`).
   const localCopies = grouped(
     copies.filter(({ state }) => state !== 'not local' && state !== 'lost'),
     ({ volume }) => volume,

@@ -136,7 +136,9 @@ async function down(target: CommandTarget, { yes, leave: leaves, verbose }: Down
  */
 async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly StoredResource[]): Promise<void> {
   const { agreements, storedNodes, quietly } = running;
-  if (running.guest !== undefined || storedNodes.every(({ isMade }) => isMade)) return;
+  // `isMade` is true for a machine that the environment has created.
+  const hasExistingMachines = storedNodes.some(({ isMade }) => !isMade);
+  if (running.guest !== undefined || !hasExistingMachines) return;
   const manager = await running.requireOwnSwarm();
   if (!manager || agreements.has('SWARM_ALLOW_SERVICE_LOSS')) return;
   const stacks = stacksAmong(all).map(({ name }) => name);

@@ -38,8 +38,10 @@ const HARMLESS = /^(swarm:|pulumi:|docker:|command:remote:)/;
  */
 export function keepsEverything(environment: unknown, resources: readonly StoredResource[]): boolean {
   const { machines, cluster, nodes, stacks, https, guests, target } = fieldsOf(environment);
+  // Only a guest has a `target`: the environment whose swarm it runs on.
   if (target !== undefined) return guestKeepsEverything(fieldsOf(environment), resources);
   const { protect = true } = fieldsOf(cluster);
+  // `isPredictable` is false for kinds such as AWS, where only a preview shows whether a machine is replaced.
   const { isCreated, isPredictable } = traitsOf(fieldsOf(machines).kind);
   if (!isPredictable || protect !== true || !Array.isArray(nodes)) return false;
   const declaredNodes = new Map(nodes.map(fieldsOf).map((node) => [node.name, node]));
@@ -59,7 +61,8 @@ export function keepsEverything(environment: unknown, resources: readonly Stored
     if (isOld || !hasExpectedUrn || stored.clusterId !== clusterId) return false;
     if (type === 'swarm:index:Stack') return declaredStacks.has(name) && stored.name === name;
     if (type === 'swarm:index:Cluster') return true;
-    // The rest is for a node. If the file goes from existing machines to created ones, these may get other addresses.
+    // The rest is for a node. Its input `isMade` says whether the program has created its machine. If the file goes
+    // from existing machines to created ones, these may get other addresses.
     if (isCreated && fieldsOf(inputs).isMade !== true) return false;
     const node = declaredNodes.get(name);
     if (!node) return false;

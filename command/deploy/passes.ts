@@ -102,6 +102,7 @@ class Passes {
     };
   }
 
+  /** True if each failure has a `contained` note, by which the provider says that the state is still accurate. */
   private get isContained(): boolean {
     const contained = readNotes(this.notes).filter(({ kind }) => kind === 'contained');
     const isContained = (urn: string): boolean => contained.some(({ name }) => name === urn);
@@ -188,6 +189,7 @@ class Passes {
 
 /** Leaves out the refresh and replacements, which the first pass has done. */
 function forLaterPasses(options: readonly string[]): string[] {
+  // `--replace <urn>` is two words, so the word after it goes too.
   const isDone = (option: string, index: number): boolean =>
     /^(-r$|--(refresh|replace)(=|$))/.test(option) || options[index - 1] === '--replace';
   return [...options.filter((option, index) => !isDone(option, index)), '--refresh=false'];

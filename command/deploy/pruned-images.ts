@@ -41,6 +41,7 @@ export async function copyPrunedImages(
   const specs = (await readMissing()).flatMap(({ service }) => serviceNamed(service, swarm)?.Spec ?? []);
   if (specs.length === 0) return [];
   const context = { ...running.quietly, info: screen.say, warn: screen.say };
+  // No service starts here. The built images of `spare` services are only copied, where that is possible.
   await screen.during('copying images', () =>
     provideImages({ starts: [], spare: specs, swarm }, { logins: {} }, running, context),
   );

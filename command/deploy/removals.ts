@@ -29,13 +29,18 @@ export function removalsIn(planned: readonly Planned[]): RemovalsByUrn {
     // swarm.
     const address = existingAddress(before);
     const isRenamed = address !== undefined && addressesOfNewNodes.has(address);
+    // `deletesOld` without a replacement: the resource was replaced in an earlier run, or depends on one that is
+    // replaced.
     if (action === 'replace') removals.set(urn, 'replace');
     else if (deletesOld || (action === 'delete' && !isRenamed)) removals.set(urn, 'remove');
   }
   return removals;
 }
 
-/** Returns the address of a node on an existing machine; undefined for other resources. */
+/**
+ * Returns the address of a node on an existing machine. Undefined for other resources, for a machine that the program
+ * creates (`isMade`), and for a secret address, as a preview shows all secrets as the same text.
+ */
 function existingAddress(state: StepState | undefined): unknown {
   if (state?.type !== NODE) return undefined;
   const { address, isMade } = state.inputs ?? {};
@@ -101,6 +106,7 @@ function cellsOf(resource: StoredResource): string[] | undefined {
  * script only sets a machine up, and doesn't count.
  */
 function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefined {
+  // `subjectOf` takes a lab machine whose name ends in `-ports` for `forwarded ports`. Real ones have no `delete`.
   const isOfMachine = ['machine', 'forwarded ports'].includes(subjectOf(urn).kind);
   const deletesNothing = type.startsWith('command:') && !('delete' in inputs);
   if (!isOfMachine || deletesNothing) return undefined;

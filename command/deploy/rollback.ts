@@ -100,6 +100,7 @@ async function rollBack(
       ? releaseBefore(history, now.services, hasFailed)
       : history.releases.find(({ number }) => number === options.to);
   if (!to) throw noSuchRelease(environment, stack, options.to);
+  // The services that have failed since the stack's last release.
   const unready = stored.failedServices?.map((service) => `${stack}_${service}`);
   // An older image may not read a service's data. So working services with data keep their image (`staying`), or get
   // the older one only if the user agrees (`downgraded`). The second plan takes that into account.
@@ -113,6 +114,7 @@ async function rollBack(
   if (options.to === undefined && to === currentRelease(history))
     print(`${stack} differs from its last good release; name an earlier one with --to`);
   await approve(running, stack, to, { ...plan, downgraded }, options);
+  // A stale join is the entry that an interrupted join has left in the swarm. It is down, but no machine is missing.
   const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) printError(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
   print('');

@@ -87,6 +87,8 @@ async function readStacks(
 ): Promise<StackNow[]> {
   const stored = new Map(stacksAmong(running.resources).map((stack) => [stack.urn, stack]));
   const unfinished = unfinishedSteps.map(({ urn }) => urn).filter((urn) => subjectOf(urn).kind === 'stack');
+  // If there are sites, the generated HTTPS stacks get no line: each site's URL is in the line of the stack it leads
+  // to.
   const released = [...stored.values()].filter(({ urn, name }) => changed.has(urn) && !(sites && isHttpsStack(name)));
   const read = (urn: string): Promise<StackNow> =>
     running.onManager(async (manager) => {

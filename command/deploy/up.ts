@@ -147,12 +147,14 @@ export async function up(
       },
       chosen,
     );
-    // After a `failed release`, the next run needs no refresh.
+    // If only releases have failed (`isContained`), the state is accurate, and the next run needs no refresh. It still
+    // needs one if an earlier run was interrupted.
     if (outcome.isContained && !wasInterrupted) project.noteUnfinished(environment, 'failed release');
     lastOutcome = outcome;
     return outcome;
   };
   const needsJournal = !settings.checkpoints || isContinued;
+  // The head start works with the state from before the run, which a refresh may change.
   if (!options.includes('--refresh')) headStart?.begin(target);
   return withPendingRun(target, async (record) => {
     process.env[BEGUN_RESOURCES_VARIABLE] = record;
@@ -160,7 +162,7 @@ export async function up(
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;
     // A run that was refused, as for another run's lock, has left nothing unfinished: the earlier run record is put
-    // back.
+    // back. But if it has booted machines, the new record stays, so that the next run does the refresh for them.
     const isRefused = lastOutcome?.unfinishedSteps.length === 0 && lastPass?.isRefused === true;
     if (isRefused && !hasBooted) restoreUnfinished();
     if (status !== 0 && lastOutcome && !isRefused) await showFailure({ ...target, options }, screen, lastOutcome);

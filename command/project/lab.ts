@@ -43,6 +43,7 @@ export function labSharer({ project, environment }: CommandTarget, lab: string):
 
 /** Boots the machines again after a restart of this computer. @returns true if any was off, or has failed to boot */
 export async function bootLab(lab: string): Promise<boolean> {
+  // The script prints the names of the machines that it has booted.
   let booted = '';
   const exit = await supervise(() => {
     const child = spawn(LAB_SCRIPT, ['up'], {

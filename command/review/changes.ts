@@ -52,5 +52,6 @@ function inputLine(path: PropertyPath, before: PlannedResource, after: PlannedRe
     shown(keys.reduce<unknown>((value, key) => (isRecordOrList(value) ? value[key] : undefined), inputs));
   const [old, next] = [valueIn(before), valueIn(after)];
   const mustHideValues = isSecret || after.type === 'swarm:index:Stack';
+  // Different values can have the same text, as `shown` cuts long ones.
   return mustHideValues || old === next ? `${path}: changes` : `${path}: ${old} => ${next}`;
 }

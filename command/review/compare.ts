@@ -92,6 +92,7 @@ function askProvider(
   before: PlannedResource,
   resource: PlannedResource,
 ): ResourceChange {
+  // The input `managers` counts as unknown where a plan lacks it.
   const decoded = ({ inputs }: PlannedResource): PropertyMap => ({
     managers: UNKNOWN,
     ...(kind.stateEncoding?.decode(inputs) ?? inputs),

@@ -134,12 +134,14 @@ function buildsImage(change: ResourceChange): boolean {
   return bringsImage(change) && change.resource.inputs.from === undefined;
 }
 
+/** True for an image with the input `from` (`build.from`): it is taken from another environment, and not built. */
 function promotesImage(change: ResourceChange): boolean {
   return bringsImage(change) && change.resource.inputs.from !== undefined;
 }
 
 function bringsImage({ kind, resource, diff }: ResourceChange): boolean {
   const isImage = /^(swarm:index:(Node|Promoted)Image|docker:index\/image:Image)$/.test(resource.type);
+  // The image's tag is in the input `image`; for the provider `docker`, in `imageName`.
   return isImage && (kind === 'add' || 'image' in diff || 'imageName' in diff);
 }
 

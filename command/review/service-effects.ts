@@ -67,5 +67,6 @@ function effectAt(
   if (inside.length === 0) return kind === 'update' ? undefined : [kind, [name]];
   if (effect !== 'replacesService' && hasSchedule(services[name])) return ['nextRun', [name]];
   if (inside.join('.') === 'deploy.replicas') return ['scaled', [name]];
+  // Neither of these touches a task: the service is updated `inPlace`, or an existing network stays as it is.
   return effect === 'inPlace' || effect === 'notApplied' ? undefined : [effect, [name]];
 }

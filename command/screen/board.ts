@@ -32,7 +32,10 @@ interface Entry extends Title {
 /** A status may quote a long command of a Dockerfile. */
 const LONGEST_STATUS = 200;
 
-/** Phrases that are cut from a status, as the lines of the build and of the services say them better. */
+/**
+ * Phrases that are cut from a status, as the lines of the build and of the services say them better: `building on
+ * node1: `, the `node1: ` of `node1: installing …`, and `: all tasks running, monitoring them for failures`.
+ */
 const REDUNDANT = /^building on \S+: |^\S+: (?=installing )|: all tasks running.*/;
 
 export class Board {
@@ -94,6 +97,7 @@ export class Board {
       known && isRunning(known) ? known : this.add({ label, name: machine, rank: step.rank, isRemoval: false }, now);
     step.substeps.set(key, substep);
     substep.detail = detail;
+    // A `watching` substep still runs, but only waits for time to pass, as while swarm watches new tasks.
     if (state === 'running' || state === 'watching') return;
     Object.assign(substep, { state: state === 'abandoned' ? 'stopped' : state, end: now });
     if (state === 'abandoned') this.entries.delete(substep);

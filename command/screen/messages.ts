@@ -27,6 +27,7 @@ export function withoutHashes(text: string): string {
 /** Puts the name of its resource before a message, as in `node2: …`, unless the message begins with that name. */
 export function withSubject({ urn, text }: Message): string {
   const { kind, name } = subjectOf(urn);
+  // A resource of the user's own program (`foreign`) or of another provider (`part`) always gets its type and name.
   const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
   // Messages of these kinds never get a name. The error of an image, for example, begins with the machine that builds
   // it, or with the name of a promoted image.

@@ -19,6 +19,7 @@ export function planLines(resources: readonly Planned[], notes: readonly Message
     const { action, urn, after } = resource;
     // A deletion that is no removal is that of a renamed node's old name, which only leaves the state.
     const isOldName = action === 'delete' && !removals.has(urn);
+    // A resource that is deleted although it is still declared (`after`) is the old one of a replacement.
     const title = titleOf(isOldName ? { ...resource, inState: 'forget' } : resource, after !== undefined);
     if (!action || !title) return [];
     // A replacement that removes nothing, as of an image or a script, looks like an update.

@@ -19,13 +19,16 @@ import { failureText, joinMessages, NEW_BUILD, withSubject } from './messages';
 import { planLines } from './plan';
 import { formatElapsed, stepLine } from './wording';
 
-/** The notes of these kinds may announce a pause or a restart, so they can't wait for the end of their step. */
+/**
+ * The notes of these kinds may announce a pause or a restart, so they can't wait for the end of their step. `foreign`
+ * is a resource of the user's own program.
+ */
 const ANNOUNCED: readonly Subject['kind'][] = ['stack', 'swarm', 'engine', 'foreign'];
 
 /** The warnings of these kinds are printed at once. Those of machines are joined after the last step. */
 const WARNED_AT_ONCE: readonly Subject['kind'][] = [...ANNOUNCED, 'record', 'check'];
 
-/** Steps of these kinds change nothing on a machine. */
+/** Steps of these kinds change nothing on a machine. A `record` exists only in the state; `check` is the preflight. */
 const HARMLESS: readonly Subject['kind'][] = ['record', 'check', 'host key'];
 
 /** Time in which a log gets no live lines until something is printed. So a run without changes stays one line. */
@@ -248,6 +251,8 @@ export class Screen {
     const { kind } = subjectOf(urn);
     // The run gets one error for the interruption.
     if (this.isInterrupted && message.facts?.code === 'cancelled') return;
+    // With this note, the provider says that a deletion removes nothing, as another resource manages the same thing
+    // now.
     if (text === TAKEN_OVER && this.board.markAsForgotten(urn)) return;
     const isPreview = this.options.activity === undefined;
     const isForTheEnd = severity === 'error' || (severity === 'warning' && !WARNED_AT_ONCE.includes(kind));

@@ -10,7 +10,11 @@ import { type Planned } from '../project/pulumi/steps';
  */
 type Labels = readonly [create: string, update: string, remove: string, replace?: string];
 
-/** By kind of resource (core/state/subject.ts), in the order in which a first `up` gets to them. */
+/**
+ * By kind of resource (core/state/subject.ts), in the order in which a first `up` gets to them. A `record` exists only
+ * in the state. A `part` is another provider's resource in a component of this package, and a `foreign` resource
+ * belongs to the user's own program.
+ */
 const LABELS: Record<Subject['kind'], Labels> = {
   record: ['', '', ''],
   network: ['create the network', 'change the network', 'delete the network', 'replace the network'],
@@ -54,7 +58,7 @@ export interface Title {
 export function titleOf({ urn, kind, name, item, action, inState }: Planned, isOld: boolean): Title | undefined {
   if (!action) return undefined;
   const [create, update, remove, replace] = LABELS[kind];
-  // `delete machine` becomes `delete the old machine`.
+  // `delete machine` becomes `delete the old machine`. A kind without `replace` gets no line for its old resource.
   const removeOld = replace === undefined ? '' : remove.replace(/ (the )?/, ' the old ');
   const template = { create, update, delete: isOld ? removeOld : remove, replace: replace ?? create }[action];
   const label = template.replace('%', () => (kind === 'image' ? dockerName(item) : item));

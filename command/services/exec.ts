@@ -28,6 +28,7 @@ export function addExec(program: Command): void {
     .addOption(fresh.conflicts('replica'))
     .option('--no-entrypoint', "with --fresh: run the command itself, not through the service's entrypoint")
     .action(async (environment: string, service: string, words: string[], options: ExecOptions) => {
+      // A fresh container has to be removed even if the terminal is closed, which sends SIGHUP.
       const signal = interruption(options.fresh ? ['SIGHUP'] : []);
       await withEnvironment(targetOf(environment), { signal }, (running) =>
         (options.fresh ? execFresh : execInTask)(running, service, words, options),

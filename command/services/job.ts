@@ -39,6 +39,7 @@ async function run(running: RunningEnvironment, job: ApiService): Promise<void> 
   const { environment, onManager, signal } = running;
   const { Name: name, Mode } = job.Spec;
   const { isSuspended, isRunning } = jobStateOf(job.Spec);
+  // A job is suspended if it has no replicas, or was stopped by `off` or for a move of its volumes.
   if (isSuspended) {
     const fix =
       Mode.Replicated?.Replicas === 0

@@ -49,6 +49,7 @@ export function select(names: readonly string[], resources: readonly Planned[]):
   const postponed = outside.filter(isChanged);
   const uncreated = postponed.filter(({ before }) => !before);
   for (const resource of included) requireNeeds(resource, uncreated);
+  // `deletesOld`: the run deletes the old resource of a replacement.
   const deleted = [...included].filter(({ action, deletesOld }) => action === 'delete' || deletesOld);
   const dropped = droppedDependencies(resources);
   const isExcluded = (other: Planned): boolean => {
@@ -97,6 +98,7 @@ function requireSameNodes(resources: readonly Planned[]): void {
   const swarm = resources.filter(({ kind }) => kind === 'swarm' || kind === 'node');
   if (swarm.some(({ kind, before }) => kind === 'swarm' && !before)) throw notDeployed();
   const comesOrGoes = (one: Planned): boolean => isChanged(one) && one.action !== 'update';
+  // `deletesOld`: the old resource of a replacement is deleted. `valuesOf` gives two roles if the run changes the role.
   const changed = swarm.filter((one) => comesOrGoes(one) || one.deletesOld || valuesOf(one, 'role').length > 1);
   if (changed.length === 0) return;
   const cause = `the members of the swarm or their roles change (${changed.map(labelOf).join(', ')})`;
@@ -145,7 +147,8 @@ function filtersFor(chosen: readonly string[], resources: readonly Planned[], st
     throw refusal('the rules for published ports change, which all stacks share', WHOLE_RUN);
   const owners = [...ownersOfPortChanges(filters, stacks)];
   const others = owners.filter((owner) => !chosen.includes(owner));
-  if (others.length === owners.length) return [];
+  const changesChosenPorts = others.length < owners.length;
+  if (!changesChosenPorts) return [];
   if (others.length === 0) return filters;
   const fix = others.includes(SETTINGS) ? WHOLE_RUN : including(others);
   throw refusal('all stacks share the rules for published ports, where ports of other stacks change too', fix);

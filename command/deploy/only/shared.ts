@@ -88,6 +88,8 @@ function haveSameSettings(...composes: [ProxyCompose, ProxyCompose]): boolean {
     const files = [FILES.parts, FILES.routes, FILES.serve, FILES.ready, FILES.acmeAuthority].map(
       (name) => configs[name],
     );
+    // Caddy's configuration is JSON. The ACME account is in `"ca":"https://…"` and `"email":"…"`; the `ca` of the
+    // internal authority is no URL, and doesn't match.
     const acme = new Set(configs[FILES.configuration]?.content.match(/"(ca":"http|email":")[^"]*/g));
     const trusted = configs[FILES.configuration]?.content.match(/"trusted_proxies":[^}]*/)?.[0];
     return { fixed: { image, ports, files, trusted }, acme };

@@ -91,11 +91,13 @@ async function summarize(
   const conclusion = (await options.conclude?.(running)) ?? [];
   const scope: HealthScope = {
     hasService: (_, stack) => only?.includes(stack) ?? true,
+    // `ready`: no node may be down. `members`: each node has to be in the swarm, but may be down.
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
   };
   const waiting = {
     isBeingIssued: sites?.isBeingIssued,
     ask: options.headStart?.askMachines,
+    // Removes the steps that this run has covered from the swarm's record of unfinished steps.
     finished: run.options,
     status: screen.showWait,
   };
@@ -140,6 +142,8 @@ async function releaseLines(
   sites: CheckedSites | undefined,
 ): Promise<string[]> {
   const failing = health.services.filter(({ name }) => failures.some(({ services }) => services?.includes(name)));
+  // If there are sites, the generated HTTPS stacks get no line: each site's URL is in the line of the stack it leads
+  // to.
   const stacks = changedStacks(running, screen).filter(
     ({ name }) => !(sites && isHttpsStack(name)) && !failing.some(({ stack }) => stack === name),
   );

@@ -72,6 +72,7 @@ function registry({ manager }: AddRequest): ShippedStack {
       compose: 'stacks/registry/compose.yaml',
       variables: { REGISTRY_PLACEMENT: `node.hostname == ${manager}` },
     },
+    // The registry has no login, so only the nodes (`members`) may reach it.
     published: { port: 5000, audience: 'members' },
     before: [],
     after: [],

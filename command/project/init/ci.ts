@@ -34,6 +34,7 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     usesAws: environmentsWith(({ machines }) => machines.needsAws).length > 0,
     onContainers: environmentsWith(({ kind }) => kind === 'containers'),
     origins: originsIn(project),
+    // Previews of pull requests need a shared state.
     template: backend === undefined ? undefined : templateIn(project),
   };
   const files = Object.entries(workflowFiles(system, settings)).map(

@@ -107,6 +107,7 @@ function tellOwnErrors(environment: string, screen: Screen, output: HiddenOutput
 
 /** Returns the file of the user's own `--event-log`, as Pulumi writes only one. */
 function chosenEventLog(folder: string, options: readonly string[]): string | undefined {
+  // Finds `--event-log=file` and `--event-log file`. The options are joined by NUL, which no argument can contain.
   const file = /(?:^|\0)--event-log[=\0]([^\0]+)/.exec(options.join('\0'))?.[1];
   return file && path.resolve(folder, file);
 }

@@ -59,6 +59,7 @@ export function isUnchangedProgram(folder: string, main: unknown): boolean {
   const isClone = !isPackaged() && folder === home && main === 'program.js';
   const program = readText(path.join(folder, isClone ? 'index.ts' : 'index.js'));
   if ('failure' in program) return false;
+  // The comment at the top of index.ts isn't compared.
   if (isClone) return program.text.replace(/^\/\*\*[^*]*\*\/\n/, '') === CLONE_PROGRAM;
   return main === 'index.js' && Object.values(PROGRAMS).includes(program.text);
 }

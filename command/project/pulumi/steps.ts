@@ -43,6 +43,8 @@ export interface Planned extends Subject {
 
 /** Returns undefined for a step that changes nothing. An operation that is new in Pulumi counts as an update. */
 export function actionOf({ op }: Pick<PreviewStep, 'op'>): Action | undefined {
+  // The order matters: `read-replacement`, `discard-replaced` and `remove-pending-replace` change nothing, and
+  // `delete-replaced` is a deletion. That leaves `replace`, `create-replacement` and `import-replacement` to replace.
   if (/^(same|refresh|read|discard|remove-pending)/.test(op)) return undefined;
   if (op.startsWith('delete')) return 'delete';
   if (op.includes('replace')) return 'replace';

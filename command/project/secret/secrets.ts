@@ -172,6 +172,7 @@ export class Secrets {
   private settableKeys(name: string): Keys {
     const settings = this.settings;
     const keys = this.keysOf(name);
+    // `backup.credentials` is a mapping, whose secrets are set one by one: `backup.credentials.AWS_ACCESS_KEY_ID`.
     if (!keys || !canBeSecret(keys) || keys.join() === 'backup,credentials') {
       throw usageError(
         'that is not the name of a secret',
@@ -248,6 +249,9 @@ function shouldBeEncrypted(keys: Keys): boolean {
   return keys[2] === 'secrets' || keys[3] === 'users' || isPassword(keys);
 }
 
+/**
+ * True for keys such as `backup.password` or `ssh.sudoPassword`. A stack's variable never counts, whatever its name.
+ */
 function isPassword(keys: Keys): boolean {
   return keys[2] !== 'variables' && /password$|^privateKey$/i.test(String(keys.at(-1)));
 }

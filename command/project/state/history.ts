@@ -46,6 +46,7 @@ const CHANGES = ['create', 'update', 'replace', 'delete'];
  */
 export function deploymentsOf(target: NamedEnvironment): DeployedCommit[] {
   const newest = readUpdates(target, 1);
+  // Older updates are only read if the newest one isn't complete. An empty history has none.
   return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(target, MAX_UPDATES));
 }
 

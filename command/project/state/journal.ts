@@ -52,6 +52,7 @@ export async function upWithJournal(
   const isContinued = hasJournal(target);
   beginJournal(target);
   process.env.SWARM_JOURNAL = journalOf(target);
+  // Tells the provider that the state may lack the work of a killed run.
   if (isContinued) process.env[CONTINUED] = environment;
   if (!checkpoints) process.env.PULUMI_SKIP_CHECKPOINTS = 'true';
   if (isContinued) {

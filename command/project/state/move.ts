@@ -25,6 +25,7 @@ export async function moveStates(project: Project, backend: string): Promise<voi
   const environments = project.environments.map((environment) => ({ project, environment }));
   const inThisCheckout = environments.filter((target) => existsSync(ownStateFile(target)));
   process.env.PULUMI_BACKEND_URL = backend;
+  // The environments with a state in this checkout, and those that the new backend doesn't have either.
   const unmoved = environments.filter((target) => inThisCheckout.includes(target) || !stateExists(target));
   process.env.PULUMI_BACKEND_URL = ownBackend(project.folder);
   // Refuse if an environment has its state in another checkout: after the switch, nothing would show that.

@@ -71,6 +71,7 @@ function recoverInBucket(target: CommandTarget): void {
   const locks = readLocks(target);
   // The records stay for the next run if the bucket hasn't answered.
   if (!locks) return;
+  // No lock at all passes too: the state may still have pending operations.
   if (!locks.every(({ pid }) => pids.includes(pid)) || !removeStaleLocks(target, locks)) return;
   clearPendingCreates(target);
   for (const pid of pids) removeRecord(path.join(recordsOf(target), String(pid)));

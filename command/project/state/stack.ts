@@ -146,6 +146,7 @@ function emptyState(stack: NamedEnvironment): void {
  */
 export function forgetState({ project, environment }: NamedEnvironment): void {
   project.noteFinished(environment);
+  // `advice` has the advice that `up` has shown already, and `notes` the notes that were too many for its screen.
   for (const folder of ['advice', 'notes']) removeRecord(project.statePath(folder, environment));
   project.fileOf(environment).edit(withoutSalt);
   if (!hasOwnBackend(project.folder)) return;

@@ -83,6 +83,7 @@ export async function addOwn(
   // The key under `stacks` may have a placeholder: `shop-{environment}` names the stack `shop-pr-12`.
   const stackKey = writtenName(target, options.name ?? nameFor(withDotenvOnly, folder, settings, compose));
   const stack = isGuest ? withEnvironmentName(stackKey, merged.source) : stackKey;
+  // `unknown` names the variables that the user still has to set, and `copied` the build arguments taken from `.env`.
   const { known: variables, unknown, copied } = variablesFor(withDotenvOnly, stack);
   const variableSettings = { ...dotenvSetting, variables };
   const withVariables = parse(files, { ...variableSettings, unknown });
@@ -124,11 +125,13 @@ export async function addOwn(
   const encrypted = passwords.dotenv && (await offerEncryption(target, inProject('.env'), passwords.dotenv));
   const allVariables = { ...variables, ...encrypted };
 
-  // Write the entry into the environment file.
+  // Write the entry into the environment file. A guest may publish no ports, so it gets a second compose file that
+  // resets them.
   const reset = isGuest ? resetPorts(compose, stackKey, parsed.model) : undefined;
   if (reset) writeAndList(project.folder, { [reset.file]: reset.text });
   const entry = {
     compose: reset ? [compose, reset.file] : compose,
+    // The empty list says that `.env` is left unread on purpose. Without it, the stack would report the unread file.
     ...(hasDotenv && { variablesFrom: encrypted ? [] : inProject('.env') }),
     ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
     ...(Object.keys(mounts).length > 0 && { mounts }),

@@ -36,7 +36,10 @@ export interface MountedPath {
 
 type Classification = Omit<MountedPath, 'path' | 'targets'>;
 
-/** Returns the usual spelling of a path in compose files: `./data`. */
+/**
+ * Returns the usual spelling of a path in compose files: `data` becomes `./data`. These get no `./`: `/srv`, `~/data`,
+ * `.`, `../data`, and `web:/data` for an unnamed volume.
+ */
 export function writtenPath(mounted: string): string {
   return normalPath(mounted).replace(/^(?![/~]|\.\.?(\/|$)|[\w-]+:\/)/, './');
 }
@@ -86,11 +89,16 @@ function classify(file: string, root: Cursor, mounted: string, mounts: readonly 
   if (mounts.every(({ service, mount }) => isInImage(file, root.at('services').at(service), onDisk, mount.target)))
     return { kind: 'source', reason: 'the Dockerfile copies it there', isGuess: true };
   if (!isWritable) return { kind: 'content', reason: 'it is only read' };
+  // The listing fails if, for example, the folder has too many files or bytes to be sent as configs.
   return 'failure' in listMounted(onDisk, true)
     ? { kind: 'data', reason: 'it cannot be sent to the nodes', isGuess: true }
     : { kind: 'content', reason: 'it has a few files', isGuess: true };
 }
 
+/**
+ * Matches paths below /var/lib or /var/log, names that end in `data` (`pgdata`), and names whose last word is one like
+ * `db` or `uploads` (`./user-uploads`, but not `./profiles`).
+ */
 const TYPICAL_OF_DATA = /^\/var\/(lib|log)\/|(data|(^|[/_-])(db|uploads?|media|storage|logs?|backups?|files|cache))$/i;
 
 /**

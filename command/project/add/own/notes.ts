@@ -46,6 +46,7 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
   );
   // With a firewall, the port of a registry without a login is limited to the nodes unless a rule names that port.
   const firewall = valueAt(settings, ['hosts', 'firewall']);
+  // Without the setting, existing machines get a firewall, and machines that the program creates get none.
   const hasFirewall = firewall === undefined ? !isCreated : firewall !== false;
   const registryPorts = hasFirewall ? unprotectedRegistries(ports, writtenRules) : [];
   const rules = {
@@ -57,6 +58,7 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
   const accessOf = (port: ServicePort): string =>
     lacksRule(port) ? 'needs a rule, as the machines may be public' : `open to ${describeSources(port, rules)}`;
   const portLines = inRanges(ports, (port) => `${port.service} ${accessOf(port)}`).map(({ first: port, numbers }) => {
+    // A port on 127.0.0.1 (`loopback`) is meant to be closed, and gets no hint.
     const isUnopened = lacksRule(port) || (sourcesOf(port, rules).length === 0 && !port.loopback);
     const rule = ruleFor({ ...port, published: numbers });
     const hint = isUnopened && port.published !== undefined ? `; to open it, add ${rule} to ${portRules}` : '';

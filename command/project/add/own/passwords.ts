@@ -61,10 +61,12 @@ function dotenvValues({ root, readable }: ParsedCompose): DotenvValues {
   const inPublicKeys = uses.filter((use) => modelPathsOf(use).some(isPublic)).flatMap(({ names }) => names);
   const publicNames = new Set([...inPublicKeys, PROFILES_VARIABLE]);
   const used = new Set([...uses.flatMap(({ names }) => names), ...publicNames]);
+  // `origins` has the variables that come from `.env`.
   const values = [...origins.keys()]
     .filter((name) => used.has(name))
     .map((name) => [name, variables[name] ?? ''] as const);
   const passwords = values.filter(([name, value]) => !publicNames.has(name) && isPassword(name, value));
+  // `readable.settings` has the values that are never masked, such as `true` or `production`.
   const isSetting = (value: string): boolean =>
     readable.settings.includes(value) && !passwords.some(([, password]) => value.includes(password));
   const isPlain = ([name, value]: readonly [string, string]): boolean =>

@@ -50,6 +50,7 @@ export interface Reached {
 
 /** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws Failure (`usage`) */
 export function parseSshAddress(text: string): SshAddress {
+  // Matches `web1`, `ann@web1:2222`, `ssh://web1`, `[2001:db8::1]:2222`, and without a port also `2001:db8::1`.
   const form =
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
   const [, user, bracketed, named, port, bare] = form.exec(text) ?? [];
@@ -175,11 +176,13 @@ export class MachineLogins {
     const [name, address] = [hostnameOf(node), addressOf(node)];
     const { port } = manager;
     const routes: SshRoute[] = [];
-    if (checkNodeName(name, '').length === 0) {
+    const isValidName = checkNodeName(name, '').length === 0;
+    const isValidAddress = checkAddress(address, '').length === 0;
+    if (isValidName) {
       if (await this.isConfigured(name)) routes.push({ host: name });
       else if (areNamesUsable) routes.push({ host: name, port });
     }
-    if (checkAddress(address, '').length === 0) {
+    if (isValidAddress) {
       if (await this.isConfigured(address)) routes.push({ host: address });
       else if (isOnSwarmNetwork || isPublicAddress(address)) routes.push({ host: address, port });
       // The default port comes first, as the manager's port may only be that of a router in front of it.
@@ -209,7 +212,8 @@ export class MachineLogins {
 
   /** Logs in by this route, with the same settings that `up` will use. */
   private async logIn(name: string, route: SshRoute): Promise<Reached> {
-    const connections = new Connections({ ...this.shared, sudoPassword: this.sudoPassword }, false);
+    const isPreview = false;
+    const connections = new Connections({ ...this.shared, sudoPassword: this.sudoPassword }, isPreview);
     const entry: NodeEntry = { name, role: 'worker', labels: {}, ...route, sudoPassword: this.sudoPassword };
     const { jumpHost, ...target } = connections.forExisting(entry, 'node');
     const [problem] = connections.problems;

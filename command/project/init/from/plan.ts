@@ -61,9 +61,11 @@ export function planOf(
   running: FoundSwarm,
   logins: ReadonlyMap<string, { route: SshRoute } | { failure: string }>,
 ): InitPlan {
+  // A node without a host name has never reported to the swarm: it is joining, or its join was interrupted.
   const members = running.nodes.filter((node) => !isNameless(node));
   const nodes = members.map((node) => plannedNode(node, logins.get(node.ID)));
   const settings = settingsOf(running);
+  // A problem at `defaultAddressPools[1]` counts for the whole setting.
   const otherSettings = checkClusterSettings(settings, (key) => key).map(({ path }) => path.replace(/\[.*/, ''));
   // `nodes` isn't sorted yet, so it has the order of `members`.
   const declaredMembers = members.filter((_, index) => nodes[index]?.isLeftOut === false);

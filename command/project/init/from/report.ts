@@ -129,6 +129,7 @@ function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[]
         : `no login to ${name} has worked (${failure}): start the machine, or set its host, user or jumpHost`,
     ),
     ...checkNodes(nodes).map(({ path, message }) => `${path}: ${message}; change that in the swarm and in the file`),
+    // `unready` has a line for each service that lacks tasks, such as `shop_web 1/2 running`.
     ...plan.stacks.filter(isTakenOver).flatMap(({ unready }) => unready.map((line) => `\`up\` waits for ${line}`)),
     ...(currentOwner === undefined
       ? []

@@ -52,6 +52,7 @@ function nodeLines({ name, role, address, availability, labels, route, failure, 
 }
 
 function firewallLines(ports: readonly ServicePort[]): string[] {
+  // A rule can only name a TCP or UDP port with a fixed number.
   const numbered = ports.filter(({ published, protocol }) => published !== undefined && protocol !== 'sctp');
   const rules = inRanges(numbered).map(
     ({ first: { protocol }, numbers }) =>
