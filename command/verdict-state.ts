@@ -48,7 +48,8 @@ export function stateWithoutExport(
 /** True if a property that the health check or the summary reads is encrypted. `SIGNATURE_KEY` marks such a value. */
 function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: boolean): boolean {
   const { name, model, portRules, registries, volumes }: Record<string, unknown> = { ...inputs };
-  // After a failure or a rollback, `deployed` is encrypted as a whole, and only its value tells the two cases apart.
+  // After a failure or a rollback, `deployed` (the services' fingerprints) is encrypted as a whole. The check needs its
+  // value to tell the two apart: a failed deployment leaves it empty.
   const { deployed }: Record<string, unknown> = { ...outputs };
   if (type === 'swarm:index:Stack' && isRecord(deployed) && SIGNATURE_KEY in deployed) return true;
   const neededByType: Record<string, unknown> = {

@@ -25,7 +25,7 @@ export function pluginProblems({ images }: Pick<ParsedEnvironment, 'images'>): P
 
 /**
  * Warns of an SSH_AUTH_SOCK whose agent is gone: with it, the official plugin `command` fails on every host, whatever
- * key it is given. `make` unsets the variable; this is for runs of Pulumi without `make`.
+ * key it is given. Our command unsets the variable for Pulumi; this is for runs of plain Pulumi.
  */
 export function agentWarnings(): string[] {
   const { SSH_AUTH_SOCK: agent } = process.env;

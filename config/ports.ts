@@ -83,6 +83,7 @@ export function declarePorts(
   const firewall = firewallOf(file);
   const written: PortRules = { policy: firewall?.publishedPorts ?? NO_RULES.policy, allow: firewall?.allow ?? [] };
   const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https, sources) : undefined;
+  // On AWS, a registry needs no extra rule, as the security groups keep every port closed that isn't opened.
   const registryPorts = firewall && !aws ? unprotectedRegistries(ports, written) : [];
   const allow = [...written.allow, ...registryPorts.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
@@ -91,6 +92,7 @@ export function declarePorts(
   const knownRules = [...allow.map(withoutStandIns), ...(https?.ports ?? []).map((port) => ({ port }))];
   const portCheck = lacksPolicy ? { allow: knownRules, mayBePublic: hasPublicMachines(file) } : undefined;
   const filteredPorts = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
+  // A port on 127.0.0.1 needs the filter even if no rule closes anything.
   const hasFilter = restrictsPorts(onHosts) || filteredPorts.length > 0;
   const rules = aws?.together ?? (restrictsPorts(onHosts) ? onHosts : undefined);
   return {
@@ -160,8 +162,8 @@ function missingRuleProblems(ports: readonly DeclaredPort[], allow: readonly Por
 }
 
 /**
- * Opens the ports of the proxies to everybody. A port with a rule of its own is left as it is, as the sites may be
- * meant for one network only.
+ * Opens the ports of the proxies to everybody. A port with a rule for exactly its number, and not for a range, is left
+ * as it is, as the sites may be meant for one network only.
  */
 function withSites(rules: PortRules, ports: readonly number[]): PortRules {
   const closed = ports.filter(

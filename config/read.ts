@@ -42,6 +42,7 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
   const hostNames = new HostNames();
   const reserve = (siteNames: readonly string[]): Problem[] => hostNames.reserve(`the environment ${name}`, siteNames);
   const { entries, found, https, complete } = declareStacks(valid, declareHttps, reserve);
+  // These are the first names to be reserved, so there can be no conflict to report.
   reserve(https?.names ?? []);
   const ports = declarePorts(entries, found.published, https, firewallOutputs);
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun(), isUnderMocks());
@@ -114,6 +115,7 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
       dataPathPort,
       encryptedNetworks: found.encryptedNetworks || encryptNetworks,
       architecture: expectedArchitecture(entries),
+      // Our firewall lets a new node in only after the preflight, so a port that is closed to it is no error yet.
       setupOpensPorts: firewallOf(entries) && true,
       setupOpensFirewalls: entries.hosts.openSwarmPorts,
       names: neededNames(entries, found.images),

@@ -14,6 +14,7 @@ import type { EnvironmentFile } from './schema';
 
 /** Checks the rules that involve several keys of the file. */
 export function ruleProblems(file: EnvironmentFile): Problem[] {
+  // The check of `rotateUnlockKey` only refuses an explicit `autolock: false`, so the default is filled in.
   const settings = { ...file.cluster, autolock: file.cluster.autolock ?? false };
   const nodes = file.nodes.map((node) => ({
     ...node,

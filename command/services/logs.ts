@@ -48,6 +48,7 @@ export function addLogs(program: Command): void {
 
 async function showLog(running: RunningEnvironment, name: string, options: LogOptions): Promise<void> {
   const { nodes, onManager, signal } = running;
+  // A factor for time limits, above 1 for large swarms.
   const patience = await patienceFor(running.managers, running);
   const search = askInTime(() => onManager(({ api }) => api.swarmInspect({ signal })), signal, patience);
   const answer = await tellingOfWait(search, () => ['a manager with quorum']);

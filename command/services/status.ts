@@ -31,9 +31,12 @@ const WATCH_MILLISECONDS = 2000;
 const STATE_MILLISECONDS = 20_000;
 /** The table of DNS records looks up the names of machines, and the verdict mustn't wait for a dead resolver. */
 const DNS_SECONDS = 5;
+/** The start of this process, as `performance.now()` counts. */
+const PROCESS_START = 0;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 interface Status {
+  /** A swarm without a leader has only `machines` to show, and no `nodes` or services. */
   health: Health | LeaderlessHealth;
   /** Tables that aren't part of the verdict. */
   tables: string[];
@@ -58,7 +61,7 @@ export function addStatus(program: Command): void {
       try {
         const target = targetOf(name);
         if (watch) await watchStatus(target, interruption(), json);
-        else await quietlyInterruptible((signal) => showStatus(target, signal, json, 0));
+        else await quietlyInterruptible((signal) => showStatus(target, signal, json, PROCESS_START));
       } catch (error) {
         if (json && !(error instanceof ProgramFailure)) console.log(failureJson(error));
         throw error;
@@ -133,6 +136,7 @@ function withHealth<T>(
   return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, (running) => {
     running.logInEarly();
     const isPending = hasPendingOperations(exported, (time) => hasEndedSince(target, time));
+    // A journal is left in `.state` while the state may lack something that a run has created.
     const declared = declaredIn(running, isPending || hasJournal(target));
     const tables = within({ seconds: DNS_SECONDS, signal }, () => neededRecords(running)).catch(() => []);
     return work(async (onWait, since = performance.now()) => {

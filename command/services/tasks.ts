@@ -28,6 +28,7 @@ export function addTasks(program: Command): void {
         const [tasks, nodes] = await Promise.all([manager.api.tasks({ service: [found.ID] }), manager.api.nodes()]);
         return { services: [found], tasks, nodes };
       });
+      // A task that swarm has stopped as unhealthy may have the state `complete`. This shows it as `failed`.
       const marked = { ...snapshot, tasks: await markUnhealthy(snapshot.tasks, running) };
       console.log(taskTable(marked.tasks, snapshot.nodes, Date.now()));
       const { services } = judgeSnapshot(marked, { nodes: running.nodes, services: [] });
@@ -45,6 +46,7 @@ export function taskTable(tasks: readonly ApiTask[], nodes: readonly ApiNode[], 
   const byId = new Map(nodes.map((node) => [node.ID, node]));
   // The tasks of a global service have no replica number, and go by their node.
   const slotOf = (task: ApiTask): string => String(task.Slot ?? nodeNameOf(task, byId) ?? '');
+  // A placeholder is the task that swarm keeps pending between two runs of a scheduled job.
   const sorted = tasks
     .filter((task) => !isPlaceholder(task))
     .sort((one, other) => compareNames(slotOf(one), slotOf(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1));

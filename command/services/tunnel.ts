@@ -78,6 +78,7 @@ export async function serveTunnel(
       console.error(`warning: a connection to ${service} failed: ${messageOf(error)}`);
     },
   );
+  // Without --port, try the container's port number first, and then any free port (0).
   const opened = await (localPort === undefined ? listener.listen(port, 0) : listener.listen(localPort));
   console.log(`${LOOPBACK}:${opened} leads to ${service}:${port}, ${task.location}. Ctrl-C closes the tunnel.`);
   await new Promise((resolve) => whenAborted(signal, resolve));

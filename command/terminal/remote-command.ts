@@ -55,7 +55,7 @@ function separateCommandOfRun(words: readonly string[]): string[] {
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const isOption = operands.length < 2 ? word.startsWith('-') : OWN_OPTION.test(word);
     if (word === '--') {
-      // After an option of the command, the separator belongs to the command too.
+      // After an option of the command, `--` belongs to the command too, as in `run production rm -f -- file`.
       if (operands.some((operand) => /^-./.test(operand))) operands.push(word);
       operands.push(...rest.splice(0));
     } else if (!isOption) operands.push(word);
@@ -91,6 +91,7 @@ function hasBareSpace(word: string): boolean {
   return /^[^'"]*\s/.test(withoutQuoted(word));
 }
 
+/** Replaces each escaped character, and each text in single or double quotes, by `_`: `a 'b c'` becomes `a _`. */
 function withoutQuoted(text: string): string {
   return text.replaceAll(/\\.|'[^']*'|"(\\.|[^"\\])*"/gs, '_');
 }

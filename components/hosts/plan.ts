@@ -150,6 +150,7 @@ export class HostPlan {
     isServer: boolean,
     { openPorts = [] }: PerHostSettings,
   ): FirewallSettings {
+    // As a source, `members` means all nodes. Without `sshFrom`, SSH is open to everybody already.
     const sshFrom = rules.sshFrom && [...rules.sshFrom, ...(this.keys.length > 0 ? ['members'] : [])];
     const clients = isServer ? (this.settings.nfs?.exports ?? []).flatMap((entry) => entry.clients) : [];
     const allow = clients.length > 0 ? [{ port: NFS_PORT, from: [...new Set(clients)] }] : [];

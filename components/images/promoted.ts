@@ -68,6 +68,7 @@ export function promoteImages(
       promotions.set(name, { resource, reference: resource.reference.apply((known?: string) => known ?? image) });
       continue;
     }
+    // An image that was built for a single platform goes only to the nodes of that platform.
     const platform = built.platforms?.length === 1 ? built.platforms[0] : undefined;
     const inputs = { image, from: from.environment, context, platform, limits };
     promotions.set(name, { resource, reference: image, onNodes: { name, builtOn: [], after: [resource], inputs } });

@@ -37,7 +37,10 @@ type Parsed = ParsedCompose & { compose: ComposeFile };
 
 /** The two ways to look at a parsed stack. */
 export interface ComposeSources {
-  /** The stack with the values that are known now, and with stand-ins for outputs. */
+  /**
+   * The stack with the values that are known now, and with stand-ins for outputs. If outputs decide which services or
+   * files it has, `now.isUnknown` is true, and its model is empty.
+   */
   now: Parsed;
   /** Calls `use` with the whole stack, once all outputs are known. */
   later: <Result>(use: (whole: Parsed) => Result) => pulumi.Output<Result>;
@@ -77,6 +80,8 @@ export function mountedFilesOf({
   later,
 }: ComposeSources): pulumi.Input<ReturnType<typeof listingsOf> | undefined> {
   const filesIn = ({ referenced: { mounted }, problems }: Parsed): ReturnType<typeof listingsOf> | undefined => {
+    // The provider gets only the paths that could be listed, and would report any other as missing. So the real cause,
+    // such as a folder in place of a file, is reported here.
     if (problems.length > 0 && Object.values(mounted).some((listing) => 'failure' in listing))
       throw new pulumi.RunError(problems.map(formatProblem).join('\n'));
     return ifAny(listingsOf(mounted));
@@ -98,6 +103,7 @@ export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi
   // Paths in the model that depend on outputs, such as `configs.nginx.file`. An empty path stands for the whole model.
   const unknownPaths = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
   const objectsOf = ({ model }: Parsed): Record<string, FileObjectModel> => model?.[kind] ?? {};
+  // A mounted file becomes a config or secret too, so an unknown mount may add a name.
   const areNamesUnknown = unknownPaths.some((path) => path.length < 2) || areMountsUnknown(now);
   if (areNamesUnknown) return later((whole) => contentsIn(whole.compose, kind, objectsOf(whole)));
   // Only the configs or secrets whose `file` is unknown have to wait.

@@ -220,7 +220,8 @@ export class ComposeStack extends pulumi.ComponentResource {
         rebalance: args.rebalance,
         volumes: args.volumes,
         ...(args.backup && { backup: args.backup }),
-        // `round` tells the provider that the lists lack stacks which the program declares later, after an `await`.
+        // A round is the stacks that the program declares without an `await` in between. Its number tells the provider
+        // that the lists lack the stacks of later rounds. An application's stack in round 0 leaves it out.
         ...((isStandalone || round?.number !== 0) && { round: round?.number }),
         ...(isStandalone && { claims: ifAny(meshPortsOf(model)) }),
         ...(claims.length > 0 && { claims }),
@@ -328,6 +329,7 @@ export function urlsOf(
 ): Record<string, string[]> {
   const isOpenBeyondNodes = (port: PublishedPort): boolean => {
     const sources = sourcesOfPort(port, rules);
+    // The source `members` means the nodes of the swarm.
     return sources === 'anybody' || sources.some((source) => source !== 'members');
   };
   const urls = Object.entries(services).map(([service, { ports }]): [string, string[]] => {
@@ -343,6 +345,7 @@ export function urlsOf(
 }
 
 function urlsOfPort({ published, target }: PublishedPort, endpoints: readonly pulumi.Unwrap<EndpointArgs>[]): string[] {
+  // The address of a stopped AWS machine is empty.
   const open = endpoints.filter(({ address, openPorts }) => address !== '' && (openPorts?.includes(published) ?? true));
   const urlOf = isDatabasePort(target) ? tcpUrl : httpUrl;
   return [...new Set(open.map(({ address, portOffset = 0 }) => urlOf(address, published + portOffset)))];

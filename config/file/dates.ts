@@ -14,7 +14,10 @@ const WRITTEN_DATE = /^\d{4}-\d\d?-\d\d?([Tt ]|$)/;
  */
 const TRIGGERS = ['pull', 'rebalance', 'rotateJoinTokens', 'rotateUnlockKey'];
 
-/** Source: `allowedTimestampFormats` of go-yaml v3. A time after T needs a zone, and one after a space has none. */
+/**
+ * Matches `2026-11-21`, `2026-11-21T08:30:00+01:00` and `2026-11-21 08:30:00.5`: a time after T needs a zone, and one
+ * after a space has none. Source: `allowedTimestampFormats` of go-yaml v3.
+ */
 const TIMESTAMP =
   /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](?=.*(?:Z|[+-]\d\d:\d\d)$)| (?=[\d:.]+$))(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(?:Z|([+-]\d\d:\d\d))?)?$/;
 

@@ -66,6 +66,7 @@ export function withoutKey(text: string, keys: Keys): string {
   if (valueAt(before, keys) === undefined) return text;
   const above = keys.slice(0, -1);
   const isOnlyKey = Object.keys(valueAt(before, above) as object).length === 1;
+  // An emptied mapping is removed if it stands under a key. One that is an item of a list stays, as `{}`.
   if (isOnlyKey && typeof above.at(-1) === 'string') return withoutKey(text, above);
   const { map, rest } = deepestMap(document?.contents, keys);
   const pair = rest.length === 1 ? pairIn(map, rest[0]) : undefined;

@@ -36,8 +36,9 @@ export function parseEnvironmentDocument(text: string): EnvironmentDocument {
   try {
     // Merges keys as Pulumi does.
     const parsed = parseYaml(text, { merge: true });
-    const { documents, slip, lineOf } = parsed;
-    if (slip) throw slip;
+    const { documents, slip: commonMistake, lineOf } = parsed;
+    // A mistake such as a tab for indentation has a clearer message than the parser's own errors.
+    if (commonMistake) throw commonMistake;
     const [error] = documents.flatMap(({ errors }) => errors);
     if (error) throw new YamlError(`not valid YAML (${error.code})`, lineOf(error.pos[0]));
     const [first, second] = documents;

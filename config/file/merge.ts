@@ -48,6 +48,7 @@ export function omit(value: unknown, [key, ...rest]: Keys): unknown {
  * @returns in `rest` the end of the path that doesn't exist in `value`
  */
 export function follow(value: unknown, path: string): { keys: Keys; rest: string } {
+  // Give the first key a dot like all others: `https.sites` becomes `.https.sites`.
   const text = /^[.[]|^$/.test(path) ? path : `.${path}`;
   const candidates: [string | number, string][] = Array.isArray(value)
     ? value.map((_, index) => [index, `[${index}]`])
@@ -55,6 +56,7 @@ export function follow(value: unknown, path: string): { keys: Keys; rest: string
         [key, `.${key}`],
         [key, `["${key}"]`],
       ]);
+  // A key only matches if a dot, a bracket or the end follows it: `.shop` doesn't match `.shop2`.
   const [longestMatch] = candidates
     .filter(([, written]) => text.startsWith(written) && /^[.[]?$/.test(text.charAt(written.length)))
     .sort(([, one], [, other]) => other.length - one.length);

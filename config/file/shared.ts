@@ -93,6 +93,7 @@ export class MergedSettings {
   placeOf(setting: string, { lines = true } = {}): string {
     const { keys } = follow(this.shared.length > 0 ? this.value : undefined, setting);
     const files = keys.length > 0 ? this.filesOf(keys) : [];
+    // No shared file has the setting. This includes an empty list, as for an environment without `extends`.
     if (files.every((file) => file === undefined)) return locationIn(this.source, setting);
     const names = files.map((shared) => {
       if (!shared) return this.source;
@@ -125,6 +126,7 @@ export class MergedSettings {
       const fix = 'put the common settings into a file with another name, such as shared.yaml, and extend that';
       throw this.refused('extends', withFix(`${file} is the name of a project or an environment`, fix));
     }
+    // Refuses `/etc/shared.yaml`, `~/shared.yaml` and `../shared.yaml`.
     if (/^(\/|~|\.\.(\/|$))/.test(path.normalize(file))) {
       const cause = `${file} must be a relative path inside the project's folder, as review and backups include only that folder`;
       throw this.refused('extends', cause);

@@ -17,6 +17,8 @@ export function guestPortProblems(
   ports: readonly DeclaredPort[],
   { owner, portRules, guestPortRules }: Pick<Target, 'owner' | 'portRules' | 'guestPortRules'>,
 ): Problem[] {
+  // A port has to pass both: `guestPortRules` say what guests may publish, and `portRules` what the owner's filters let
+  // through.
   const closed = ports.filter((port) => !isOpenToAll(port, guestPortRules) || !isOpenToAll(port, portRules));
   return closed.map((port) => {
     const canBeOpened = port.published !== undefined && !port.loopback;
@@ -62,6 +64,7 @@ function sharedStorage(stack: string, { services, volumes }: StackModel): string
   const descriptions = new Set<string>();
   for (const [service, { volumes: mounts }] of Object.entries(services)) {
     for (const { type, source = '', read_only: isReadOnly } of mounts) {
+      // Paths of the node's system, such as /etc or Docker's socket, hold no data. Monitors often mount them writable.
       if (type === 'bind' && !isReadOnly && !isOfSystem(source))
         descriptions.add(`${stack}_${service} writes to the folder ${source} of its node`);
       const volume = type === 'volume' ? volumes[source] : undefined;

@@ -57,6 +57,7 @@ export function readOwnCertificate(site: SiteEntry, names: readonly string[], at
   const chain = certificatesIn(file.text) ?? [];
   const [leaf] = chain;
   if (!leaf) return refuse('certificateFile', `${certificateFile} has no valid certificate in PEM format`);
+  // A name that is an output has only a stand-in text yet. It is checked once it is known (resolved-sites.ts).
   const uncovered = names.filter((name) => !hasStandIn(name) && !covers(leaf, name));
   if (uncovered.length > 0) {
     const has = leaf.subjectAltName ?? 'no alternative names';
@@ -75,6 +76,7 @@ export function readOwnCertificate(site: SiteEntry, names: readonly string[], at
   return { chain: chain.join(''), privateKey, problems: [], warnings };
 }
 
+/** True if an alternative name of the certificate matches. A wildcard is tested as `any-name.example.org`. */
 function covers(certificate: X509Certificate, name: string): boolean {
   const match = isIPv4(name) ? certificate.checkIP(name) : certificate.checkHost(hostFor(name), { subject: 'never' });
   return match !== undefined;

@@ -99,6 +99,7 @@ function networkFor(stack: string, { services, networks }: StackModel, key: stri
   const candidates = Object.keys(services[key]?.networks ?? {}).flatMap((network) => {
     const model = networks[network];
     const name = model ? networkName(stack, network, model) : `${stack}_${network}`;
+    // Docker's predefined networks, such as `host` and `bridge`, are no overlay networks.
     if (!isUserDefined(name) || (model?.driver ?? 'overlay') !== 'overlay') return [];
     const members = Object.values(services).filter((service) => Object.hasOwn(service.networks, network)).length;
     // An external network comes last, as neither its members nor its driver are known.

@@ -10,7 +10,10 @@ import type { EnvironmentFile } from '../schema';
 import { LETS_ENCRYPT, type SiteEntry } from '../schema/https';
 import type { Models } from './routes';
 
-/** Names that no public authority certifies. Sources: RFC 6761, 6762 (with appendix G) and 8375. */
+/**
+ * Names that no public authority certifies: those without a dot, such as `nas`, and those with a private ending, such
+ * as `nas.lan`. Sources: RFC 6761, 6762 (with appendix G) and 8375.
+ */
 const PRIVATE_NAME = /^[^.]+$|\.(local|localhost|test|invalid|example|internal|lan|home|corp|home\.arpa)$/;
 
 /** New certificates in seven days. Source: https://letsencrypt.org/docs/rate-limits/ */

@@ -45,7 +45,7 @@ const EVERYBODY = ['0.0.0.0/0'];
  *   sources in both.
  * - A port that only a firewall rule names is opened in the security groups only with `publishedPorts: closed`.
  *   Environment files without that setting rely on the security groups to keep the port closed.
- * @param firewallRules the rules as they are written under `hosts.firewall`
+ * @param firewallRules the rules as they are written under `hosts.firewall`. Their `policy` is its `publishedPorts`
  * @param ports the ports that the stacks publish
  * @param sources the outputs for which the rules have stand-ins
  */
@@ -165,6 +165,8 @@ function sourcesAt({ port, protocol }: Entry, rules: PortRules): readonly string
 function narrowed(entry: IngressRule, rules: PortRules): IngressRule {
   const sources = sourcesAt(entry, rules);
   const allowedNetworks = sources.filter((source) => source !== 'members' && !hasStandIn(source)).map(asNetwork);
+  // An output can't be intersected yet, so it is only kept for a port that is otherwise open to everybody.
+  // `outputProblems` refuses the other case.
   const outputs = isForEverybody(entry) ? sources.filter(hasStandIn) : [];
   const isInside = (inner: string, outer: string): boolean => {
     const [one, other] = [parseCidr(inner), parseCidr(outer)];

@@ -88,6 +88,7 @@ export const AWS_PREFLIGHT: Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint
 export function exampleProblems({ nodes: [first] }: Pick<ParsedEnvironment, 'nodes'>): Problem[] {
   if (first?.machine.kind !== 'aws' || !first.machine.network.publicAddresses) return [];
   const usable = first.machine.network.sshFrom.filter((network) => reachesMachines(network, true));
+  // `usable` can only be empty with `sshFromAnywhere`. Without that, `sshProblems` has refused such a list.
   if (!usable.flatMap((network) => parseNetwork(network) ?? []).every(isExample)) return [];
   const message =
     `${usable.join(', ')} is an example, from which no computer can log in; replace it by the public address of this ` +

@@ -9,7 +9,10 @@ import { file, host, input, inputWithStandIn, text } from './values';
 
 export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
-/** Source: RFC 1123, section 2.1. The last label begins with a letter, so that a mistyped address is no domain. */
+/**
+ * Matches `nas`, `shop.example.org` and `*.example.org`, but not `*.org`. The last label begins with a letter, so that
+ * a mistyped address such as `10.0.0.256` is no domain. Source: RFC 1123, section 2.1.
+ */
 const DOMAIN = /^(\*\.(?=.*\.))?([a-z\d]([a-z\d-]{0,61}[a-z\d])?\.)*[a-z]([a-z\d-]{0,61}[a-z\d])?$/;
 const LONGEST_DOMAIN = 253;
 
@@ -27,6 +30,7 @@ const service = z
   .regex(/^[\w.-]+:[1-9]\d{0,4}$/, { error: SERVICE })
   .refine((value) => !(Number(value.split(':')[1]) > 65535), { error: SERVICE });
 
+/** Matches `/api` and `/api/v1.2`, but no empty segment (`/api/`), and no segment `.` or `..`. */
 const path = z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.~@:+=,-]+)+$/, {
   error: 'must be a path such as /api, without a slash or * at its end; it includes everything below it',
 });

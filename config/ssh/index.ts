@@ -74,6 +74,8 @@ export class Connections {
     const privateKey =
       this.keys.read(privateKeyFile, name, at, keygenCommand(privateKeyFile), privateKeyPassword) ?? '';
     const publicKey = isAbsentKey(privateKey) ? privateKey : (publicHalf(privateKey) ?? '');
+    // An empty `privateKey` means an unusable file, which `this.keys` has reported. All nodes use the same file, so a
+    // wrong format is reported only for the first.
     const isReported = this.otherProblems.some(({ path: reported }) => reported === at);
     if (privateKey !== '' && publicKey === '' && !isReported) {
       const message = `${privateKeyFile} isn't in OpenSSH format; convert it with: ssh-keygen -p -f ${privateKeyFile}`;

@@ -103,7 +103,7 @@ interface UnusableKey extends Omit<Problem, 'message'> {
   /** Nodes that use the key. */
   names: string[];
   reason: string;
-  /** True if the file is missing during a preview, which is only a warning. */
+  /** True if a preview can go on without the file, as when it is missing. That is only a warning. */
   isAbsent: boolean;
 }
 

@@ -23,7 +23,7 @@ export function stackBackup(
   secretPaths: readonly Path[],
 ): StackDeclaration['backup'] {
   if (temporary) return { excludesAll: true };
-  // | | A `backup` with a repository is an environment's, whose options go to the nodes and not to the stacks.
+  // A `backup` with a repository is an environment's, whose options go to the nodes and not to the stacks.
   if (!backup || 'repository' in backup) return undefined;
   const stackVolumes = Object.entries(backup.volumes).filter(([volume]) => mayHaveVolume(stack, model, volume));
   if (stackVolumes.length === 0) return undefined;

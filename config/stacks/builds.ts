@@ -76,6 +76,7 @@ export function declareBuilds<File extends Declared>(
   const accepted = allBuilds.filter(({ refusal }) => refusal === undefined);
   const withBaseImages = withBases(
     accepted.filter(({ declared }) => declared === undefined),
+    // The target '' means the Dockerfile's last stage.
     (stackBuild) => basesOfImage(settingsOf(stackBuild), stackBuild.build.target ?? ''),
   );
   // `runs` has the name of the image that each service runs, by stack and service. The two loops add the services that
@@ -125,14 +126,20 @@ const ENV_FILE_IN_IMAGE =
   'args contains a variable of a .env file, which could be read from the image; if it is no secret, set it under variables of the stack';
 
 interface FoundBuild extends StackBuild {
-  /** The entry of `images` that a variable of the compose file refers to. */
+  /**
+   * The entry of `images` that the service names by a variable, as in `image: ${WEB}`. The service then runs that
+   * entry, and its own `build` is ignored.
+   */
   declared?: string;
   /** Why it isn't built, if it depends on something secret. */
   refusal?: string;
   warnings: ComposeProblem[];
   /** Contents of its build secrets, by id. */
   secrets?: DeclaredImage['secrets'];
-  /** Other services of the stack that name its image, and have no `build`. */
+  /**
+   * Other services of the stack that have the same `image` and no `build`, and so run this build too. Empty with
+   * `build.registry`, where they keep the `image` as it is written.
+   */
   servicesSharingImage: string[];
 }
 

@@ -37,6 +37,7 @@ function resourcesOf(model: StackModel): Set<string> {
 function storageOf({ services, volumes }: StackModel): string[] {
   const mounts = Object.values(services).flatMap((service) => service.volumes);
   return mounts.flatMap(({ type, source, read_only: isReadOnly }) => {
+    // A socket such as Docker's has no data, so any number of stacks may mount it.
     if (source === undefined || isReadOnly || source.endsWith('.sock')) return [];
     if (type === 'bind') return [`folder ${source}`];
     const { name, external = false, driver_opts: options } = volumes[source] ?? {};

@@ -123,6 +123,7 @@ function registryProblems(registry: string): Problem[] {
  * Checks that the repository names its registry, which the plugin `docker` requires even for Docker Hub (docker.io).
  */
 function repositoryProblems(repository: string, at: string): Problem[] {
+  // A repository that has a tag or a digest already, such as `me/httpd:1`, is invalid with a second one appended.
   const isBare = isImageReference(`${repository}:tag`) && isImageReference(`${repository}@sha256:${'0'.repeat(64)}`);
   if (hasRegistry(repository) && isBare) return [];
   const message = 'must be a registry and a name without a tag, as in 127.0.0.1:5000/swarm/httpd or docker.io/me/httpd';

@@ -129,6 +129,7 @@ export function inspectStacks(
     );
     const unread = unreadVariables(compose, parsed, readSource);
     if (unread !== undefined) problems.push({ path: `stacks.${name}`, message: unread });
+    // The stack is invalid, or outputs decide which services or files it has. The checks below need its services.
     if (!model || parsed.isUnknown) return [];
     const stack = { name, model, root };
     const contents = contentProblems(stack, compose, knownTexts(entry.secrets), inFile);

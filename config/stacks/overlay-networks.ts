@@ -22,7 +22,10 @@ interface Attachment {
   declared: NetworkModel;
 }
 
-/** Lists each service of a stack with each of its networks, except for networks whose settings depend on outputs. */
+/**
+ * Lists each service of a stack with each of its networks. Leaves out Docker's predefined networks, such as `host`, and
+ * networks whose settings depend on outputs.
+ */
 function attachmentsOf(stack: ParsedStack): Attachment[] {
   const { model, root } = stack;
   return Object.entries(model.services).flatMap(([key, service]) =>
@@ -114,7 +117,7 @@ export function addressFindings(
     const { title, members, prefixes, isExact, isOnAllNodes, problem, fix } = demand;
     const usable = usableAddresses(prefixes);
     const needs = members.map(({ service }) => needsOf(service, nodes));
-    const [tasks, updates, virtual, certain] = [
+    const [tasks, updates, virtual, certainTasks] = [
       sum(needs.map((need) => need.tasks)),
       sum(needs.map((need) => need.updates)),
       sum(needs.map((need) => need.virtual)),
@@ -129,8 +132,8 @@ export function addressFindings(
       .map(([what, count]) => `${count} for ${what}`);
     const message = `${title} has ${usable} addresses, but needs up to ${total}: ${shares.join(', ')}; ${fix}`;
     // Even with all tasks on one node, that node takes an address.
-    const fewestNeeded = certain + virtual + 1;
-    const isCertain = isExact && certain > 0 && fewestNeeded > usable;
+    const fewestNeeded = certainTasks + virtual + 1;
+    const isCertain = isExact && certainTasks > 0 && fewestNeeded > usable;
     return [{ isCertain, finding: problem(message) }];
   });
   return {
@@ -142,7 +145,7 @@ export function addressFindings(
 /** The addresses that one service takes on a network. */
 interface Needs {
   tasks: number;
-  /** Tasks that have to run at the same time, wherever they are placed. */
+  /** Tasks that have to run at the same time, wherever they are placed. 0 for global services and jobs. */
   certain: number;
   /** New tasks that run beside the old ones during an update. */
   updates: number;
@@ -174,6 +177,7 @@ function ownNetworks(stacks: readonly ParsedStack[], subnetSize: number): Demand
     if (!creator) return [];
     const { stack, networkKey, declared } = creator;
     const { driver = 'overlay', ipam } = declared;
+    // With an IPAM driver in the compose file, that driver decides how many addresses there are.
     if (driver !== 'overlay' || ipam?.driver) return [];
     const prefixes = (declared.ipam?.config ?? []).flatMap(({ subnet }) => parseNetwork(subnet)?.prefix ?? []);
     const isExact = prefixes.length > 0;

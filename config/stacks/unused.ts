@@ -44,6 +44,7 @@ export function unusedMounts({ name: stack, model, root }: ParsedStack, { mounts
   // such a path gets no warning here.
   const ofImages = imageMounts(model, root.at('services'), mounts).map(({ path }) => path);
   const mayBeOfImage = (path: string): boolean =>
+    // For such a path, the parser has added a volume to the model if it is `data`, and nothing if it is `source`.
     mounts[path] === 'data'
       ? Object.hasOwn(model.volumes, dataVolumeKey(path))
       : mounts[path] === 'source' && ofImages.includes(normalPath(path));

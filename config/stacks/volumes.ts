@@ -56,8 +56,8 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
       declaredMounts(name, model, service).map(({ volume }) => volume),
     ),
   );
-  // The volume for an image's `VOLUME` has a name with such a prefix. Only a deployment reads images, so any name with
-  // one of these prefixes counts as known.
+  // The volume for `VOLUME /data` in the image of `shop_cache` is named `shop_folder-cache-data`. Only a deployment
+  // reads images, so any name that begins with `shop_folder-cache-` counts as known.
   const prefixes = stacks.flatMap(({ name, model }) =>
     Object.keys(model.services).map((service) => `${name}_${dataVolumeKey(service)}-`),
   );
@@ -73,6 +73,7 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
   const folders = stacks.flatMap(({ model }) =>
     Object.values(model.services).flatMap((service) => service.volumes.map(({ source = '' }) => normalPath(source))),
   );
+  // Besides names of volumes, `volumes` may have the key `default`, and mounted folders such as /srv/db.
   const withPolicy = Object.keys(volumes).filter(
     (name) => name !== DEFAULT_KEY && !(isFolder(name) && folders.includes(name)),
   );

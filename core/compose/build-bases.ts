@@ -40,6 +40,7 @@ function makersOf<Build extends StackBuild>(image: string, user: Build, builds: 
   const makes = (build: Build): boolean =>
     normalImage(build.image || `${build.stack}-${build.service}`.toLowerCase()) === normalImage(image);
   // A Dockerfile that names its own image means the one in the registry.
+  // Builds with the same `buildKey` give the same image, so one of them can't be the base of another.
   const makers = makes(user) ? [] : builds.filter((build) => makes(build) && buildKey(build) !== buildKey(user));
   const inStack = makers.filter(({ stack }) => stack === user.stack);
   return inStack.length > 0 ? inStack : makers;

@@ -31,7 +31,7 @@ const LONGEST_VALUE = 80;
 /** Returns a line for each change. */
 export function changeLines(changes: readonly StackChange[], context: ChangeContext): string[] {
   const inOrder = ['', ...SECTIONS].flatMap((section) => changes.filter(({ keys }) => (keys[0] ?? '') === section));
-  // Routes come first, as a long list is cut off.
+  // A route of a site is stored as a label of a service, and gets a line such as `route https://example.org: a => b`.
   const routes = inOrder.map((change) => (context.isSecret(change.keys) ? undefined : routeLine(change)));
   const otherChanges = inOrder.filter((_, index) => routes[index] === undefined);
   // The service, network etc. that a change belongs to, such as `services.web`.
@@ -40,6 +40,7 @@ export function changeLines(changes: readonly StackChange[], context: ChangeCont
     change.effect === 'restartsTasks' || change.effect === 'replacesService' || removedReplicas(change) > 0;
   const losingTasks = new Set(changes.filter(endsTasks).map(objectOf));
   const lines = otherChanges.map((change) => lineOf(change, context, losingTasks.has(objectOf(change))));
+  // Routes come first, as a long list is cut off.
   return [...routes.filter((line) => line !== undefined), ...lines];
 }
 
@@ -100,6 +101,7 @@ export function driftLines(
   return reverted.flatMap((change) => {
     const { keys, kind } = change;
     if (changes.some((other) => overlap(keys, other.keys))) return [];
+    // A longer path than `services.web` is a single setting, whose values are shown.
     if (keys.length > 2) return [`${keys.join('.')}: ${valuesOf(change, { isSecret })} (was changed ${cause})`];
     const description = {
       add: `created (was removed ${cause})`,
@@ -125,7 +127,9 @@ function lineOf(change: StackChange, context: ChangeContext, losesTasks: boolean
     return `${path}: ${valuesOf(change, context)} (from its next run on)`;
   if (removedReplicas(change) > 0 && !context.isSecret(keys))
     return `${path}: ${valuesOf(change, context)} (${describeStop(change)})`;
+  // A service that had 0 replicas has no tasks that could keep running.
   if (inside.join('.') === 'deploy.replicas' && change.old === 0) return `${path}: ${valuesOf(change, context)}`;
+  // Without its schedule, a job runs as soon as it is deployed.
   const isUnscheduled = inside[0] === 'schedule' && change.kind === 'delete';
   const consequence = {
     inPlace: losesTasks ? '' : 'tasks keep running',

@@ -131,6 +131,8 @@ const KEYS_WITHOUT_RESTART: readonly (readonly string[])[] = [
 export function effectOf({ keys: [section, , ...inside], kind }: Pick<Change, 'keys' | 'kind'>): Effect {
   const isWhole = inside.length === 0;
   if (section === 'networks') return isWhole ? 'inPlace' : 'notApplied';
+  // Adding or removing a volume, config or secret touches no task by itself: a service that mounts it has a change of
+  // its own.
   if (section !== 'services') return isWhole && kind !== 'update' ? 'inPlace' : 'restartsTasks';
   if (isWhole) return 'inPlace';
   const addsOrRemovesSchedule = inside[0] === 'schedule' && kind !== 'update';
