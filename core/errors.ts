@@ -203,7 +203,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Returns an error's message without its fix. */
+/** Returns the first line of an error's message, without its details and its fix. */
 export function firstLineOf(error: unknown): string {
   return messageOf(error).split('\n')[0] ?? '';
 }

@@ -17,6 +17,7 @@ export interface Network {
 
 /** Returns the canonical spelling of an IP address (RFC 5952 for IPv6), and any other text unchanged. */
 export function canonicalAddress(address: string): string {
+  // An address with a zone, such as `fe80::1%eth0`, stays as it is too.
   if (isIP(address) !== 6 || address.includes('%')) return address;
   return ipaddr.IPv6.parse(address).toRFC5952String();
 }

@@ -134,6 +134,7 @@ export function authenticationHeader(
 
 /** Returns true if the text is a registry's host as it stands in image names. */
 export function isRegistryHost(text: string): boolean {
+  // The second test refuses a bare name such as `registry`: the image `registry/x` would come from Docker Hub.
   return /^([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:]+\])(:\d{1,5})?$/.test(text) && registryOf(`${text}/x`) === text;
 }
 

@@ -154,6 +154,8 @@ function composeLines(
         : [];
     const { text: value, errors, names: used } = interpolate(template, variables);
     if (errors.length > 0) return [{ line, problem: `${NO_VALUE}; ${AS_RAW}` }];
+    // With `URL=${HOST}`, URL depends on HOST and on whatever HOST comes from: a `.env` file of the stack (`origins`),
+    // or an earlier line of an env file (`dependenciesOf`).
     const names = [
       ...new Set(used.flatMap((other) => [other, ...(origins.get(other) ?? dependenciesOf.get(other) ?? [])])),
     ];
@@ -211,12 +213,14 @@ const ASSIGNMENT = /^[A-Za-z_]\w*=["']?[^"'=]/;
 
 /** Returns the index of the line where a quoted value ends, or `index` if it is on one line or has no end. */
 function endOfQuoted(lines: readonly string[], index: number): number {
+  // Matches a quote after the first = that isn't closed on this line, as in `KEY="-----BEGIN`.
   const quote = /^[^#=]*=(["'])(?!.*\1)/.exec(lines[index] ?? '')?.[1];
   if (quote === undefined) return index;
   const length = lines.slice(index + 1, index + MAX_LINES).findIndex((line) => line.includes(quote));
   if (length === -1) return index;
   const end = index + 1 + length;
   const last = lines[end] ?? '';
+  // A line such as `B="text"` ends in a quote too, but is a variable of its own.
   const closesValue = last.trimEnd().endsWith(quote) && !ASSIGNMENT.test(last);
   return closesValue ? end : index;
 }

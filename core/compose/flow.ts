@@ -36,6 +36,8 @@ export function modelPathsOf({ path, written }: VariableUse): ModelPath[] {
   const service = ['services', String(name)];
   // The list of networks depends on the networks that services use.
   if (key === undefined) return [service, ['networks']];
+  // A variable may choose a network, as in `networks: ["${NET}"]`. One in a network's settings, such as an alias,
+  // can't.
   if (key === 'networks' && (inside.length === 0 || typeof inside[0] === 'number'))
     return [[...service, 'networks'], ['networks']];
   if (key === 'network_mode') return [[...service, 'networks'], [...service, 'ports'], ['networks']];

@@ -20,6 +20,7 @@ export function isPublic([section, , ...keys]: ModelPath): boolean {
 
 /** Lists the secret values of `.env` files that a stack uses. A value that is public in one use is public in all. */
 export function hiddenValuesOf(root: Cursor): string[] {
+  // Leaves out uses that don't end up in the model, as under `build` and `profiles`.
   const uses = root.source.uses.filter((use) => use.fromFiles.length > 0 && modelPathsOf(use).length > 0);
   const shown = new Set(uses.filter((use) => modelPathsOf(use).some(isPublic)).flatMap(({ fromFiles }) => fromFiles));
   return [...new Set(uses.flatMap(({ fromFiles }) => fromFiles))].filter((value) => !shown.has(value)).sort();
@@ -69,6 +70,7 @@ export function readableOf(stack: string | undefined, model: unknown, secrets: r
     return [publicAt('image'), ...ports].filter((value) => typeof value === 'string' || typeof value === 'number');
   });
   const variables = services.flatMap(([, service]) => entriesOf(service, 'environment'));
+  // Names such as DB_USER_NAME or KEY_NAME end like a setting, but may be part of a login.
   const isSetting = (key: string): boolean => SETTING.test(key) && !looksSecret(key) && !/USER|KEY/i.test(key);
   const possiblePasswords = new Set(variables.filter(([key]) => !isSetting(key)).map(([, value]) => value));
   const settings = variables

@@ -10,6 +10,7 @@ const REFERENCE = new RegExp(`^(?:${DOMAIN}/)?${PATH_PART}(?:/${PATH_PART})*(?::
 
 /** Returns true if the text is a valid image reference, such as `registry.lab:5000/swarm/httpd:1`. */
 export function isImageReference(text: string): boolean {
+  // Docker refuses 64 hexadecimal digits as a name, as they are the id of an image.
   return REFERENCE.test(text) && !/^[a-f0-9]{64}$/.test(text);
 }
 
@@ -30,6 +31,7 @@ export interface ResolvedImage {
  * Source: distribution/reference, TagNameOnly and FamiliarString.
  */
 export function normalImage(image: string): string {
+  // `docker.io/library/redis` and `library/redis` become `redis`, and `docker.io/team/app` becomes `team/app`.
   const familiar = image
     .replace(/^(?:index\.)?docker\.io\/(?:library\/(?=[^/]+$))?/, '')
     .replace(/^library\/(?=[^/]+$)/, '');

@@ -125,6 +125,7 @@ function nameProblem(
   if (hasDigest(image)) return at.problem('an image that is built has no fixed digest; remove the digest from image');
   const reference = `${repository}:${tag}`;
   if (!isImageReference(reference)) return at.problem(`${repository} is not a valid image name; set one with image`);
+  // Two builds may share a repository if they set no tag, as each is tagged with the hash of its content.
   if (other?.tag === undefined) return undefined;
   return at.problem(
     `${reference} is already built from other settings for ${other.name.replace('.', '_')}; use another name for one of them`,

@@ -38,9 +38,11 @@ export function hasMeshPort({ ports }: ServiceModel): boolean {
 export function reasonToStopFirst(service: ServiceModel, model: StackModel): string | undefined {
   const { deploy, ports, networks } = service;
   if (deploy.update_config?.order === 'stop-first') return 'its update_config says stop-first';
+  // Here and below, the stack's name is left empty: it only changes the names of volumes and networks.
   if (localNames(declaredMounts('', model, service)).length > 0) return 'it has a local volume';
   if (writtenOnNode(service, model).length > 0) return 'it writes to a folder of its node';
   if (writesAlone(service, model)) return 'it writes to a volume that its old task would still use';
+  // A predefined network, such as `host`, belongs to the node, so its ports count as the node's.
   const isOnHost = Object.keys(networks).some((key) => {
     const network = model.networks[key];
     return network !== undefined && !isUserDefined(networkName('', key, network));
@@ -79,6 +81,7 @@ export function rollbackSettingOf(service: ServiceModel, model: StackModel, star
 export function writtenOnNode(service: ServiceModel, model: StackModel): string[] {
   const written = service.volumes.filter((mount) => {
     const isLocalVolume = localNames(declaredMounts('', model, { ...service, volumes: [mount] })).length > 0;
+    // `storageOf` leaves out read-only mounts, sockets and volumes in memory.
     const Mounts = mountsOf([mount], { stack: '', volumes: model.volumes });
     return (isLocalVolume || mount.type === 'bind') && storageOf({ ContainerSpec: { Image: '', Mounts } }).length > 0;
   });

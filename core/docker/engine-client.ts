@@ -112,6 +112,7 @@ export class EngineClient {
   /** Makes a call whose answer is JSON or empty. */
   async json<T>(call: ApiRequest, options: CallOptions = {}): Promise<T> {
     if (!call.shared) return this.parsed(call, options);
+    // The shared read doesn't get this caller's signal, as an abort would end it for the other callers too.
     const { signal, ...limits } = options;
     const reading = this.agents.reads.read(pathOf(call), () => this.parsed<T>(call, limits));
     return untilAborted(signal, reading).catch((error: unknown) => {
@@ -135,6 +136,7 @@ export class EngineClient {
     return this.withReadableErrors(call.step, options.signal, () =>
       within({ signal: options.signal, seconds }, (signal) => {
         const answer = async (): Promise<Buffer> => readAll(await this.send(call, signal));
+        // With `relaysSockets`, each connection takes a process on the machine, so calls take turns on a few of them.
         // The call also ends when the SSH connection closes, so that its time limit doesn't keep a command from ending.
         return untilAborted(this.ssh.closed, this.ssh.relaysSockets ? this.agents.turns.run(signal, answer) : answer());
       }),

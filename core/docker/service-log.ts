@@ -46,6 +46,7 @@ function isOnlyAboutUnscheduledTasks(error: string): boolean {
 
 /** Returns the first frame, or the first line of plain text, if it has arrived completely. */
 function firstPiece(bytes: Buffer): { text: string; end: number } | undefined {
+  // A frame begins with the number of its stream, 0 to 3. Any higher byte begins plain text.
   const isText = (bytes[0] ?? 0) > ERROR_STREAM;
   const end = isText ? bytes.indexOf('\n') + 1 : (frameEnd(bytes, 0) ?? 0);
   if (end === 0 || end > bytes.length) return undefined;

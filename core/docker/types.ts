@@ -252,5 +252,8 @@ export interface ApiEvent {
   timeNano: number;
 }
 
-/** Filters of a list, `{ label: ['com.docker.stack.namespace=home'] }`. Values of one key are ORed, keys are ANDed. */
+/**
+ * Filters of a list, `{ label: ['com.docker.stack.namespace=home'] }`. Keys are ANDed. Values of one key are ORed,
+ * except those of `label`, which all have to match.
+ */
 export type ApiFilter = Record<string, string[]>;

@@ -90,6 +90,7 @@ const CHECKS: Partial<Record<string, Check>> = {
     value === true ? [problemAt('is not supported on swarm nodes; remove it')] : [],
   'firewall-backend': (value, problemAt, _addresses, { iptables, features }) => {
     const isAllowed = (features as Record<string, unknown> | undefined)?.['swarm-nftables'] === true;
+    // With `iptables: false`, Docker writes no firewall rules, so the backend doesn't matter.
     if (value !== 'nftables' || iptables === false || isAllowed) return [];
     return [
       problemAt(
@@ -104,6 +105,7 @@ const CHECKS: Partial<Record<string, Check>> = {
   ),
   'registry-mirrors': each(mirrorRefusal),
   'metrics-addr': text((value) => {
+    // Splits `127.0.0.1:9323` or `[::1]:9323`.
     const [, host = '', port = ''] = /^(?:\[?([^\]]*?)\]?):(\d+)$/.exec(value) ?? [];
     const isRight = (isIP(host) !== 0 || host === 'localhost') && Number(port) >= 1 && Number(port) <= 65535;
     return isRight ? undefined : 'must be an address and a port to listen on, such as 127.0.0.1:9323';

@@ -81,6 +81,7 @@ function customRepository(
   const signingKey = { fingerprint: keyFingerprint, url: keyUrl, text: key };
   if (source.kind === 'rpm') return { ...signingKey, lines: rpmLines('docker-ce', url, keyPath) };
   const suite = source.suite ?? codename;
+  // A suite that ends in a slash, such as `./`, is a folder of a flat repository, and apt allows no components with it.
   const components = suite.endsWith('/') ? [] : (source.components ?? ['main']);
   return { ...signingKey, lines: aptLines({ url, suite, components, keyPath, packageArchitecture }) };
 }

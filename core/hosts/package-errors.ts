@@ -29,6 +29,8 @@ interface OutputPatterns {
   problems: [keyof typeof FIXES | keyof OwnFixes, RegExp][];
 }
 
+// Besides the words of apt and dnf, the patterns match two messages of this project's scripts: "has version"
+// (install-wanted.sh) and "repair would remove" (package-manager.sh).
 const NOT_OFFERED = /has version|in no repository|Unable to locate|no installation candidate/;
 /** Root causes that may be printed after the errors that they led to. */
 const LATE_REASON = /repair would remove|No space left|enough free space|needs? .*space/;

@@ -32,7 +32,7 @@ export interface ServicePort extends PortModel {
 /** Addresses, networks and `members` (the swarm's nodes). Empty if no other machine gets through. */
 export type Sources = 'anybody' | readonly string[];
 
-/** The file on a node with the earlier settings that are still in force in its filter. */
+/** The file on a node with the previous rules for ports, which stay in force until a run has updated its stacks. */
 export const EARLIER_RULES_FILE = '/etc/pulumi-swarm/ports/earlier.json';
 
 /** A service sees the clients of a port in the routing mesh at an address of the ingress network, such as 10.0.0.2. */
@@ -124,14 +124,15 @@ export function ruleFor(
 const WEB_PORTS: readonly PortRule[] = [{ port: 80 }, { port: 443 }, { port: 443, protocol: 'udp' }];
 
 /**
- * Returns a message for each port or range that no rule names, with the rule to add. Callers ask if the machines may be
- * public. Web ports and ports on a loopback address need no rule.
+ * Returns a message for each port or range that no rule names, with the rule to add. It is only meant for machines that
+ * may be public. Web ports and ports on a loopback address need no rule.
  */
 export function describeMissingRules(ports: readonly ServicePort[], allow: readonly PortRule[]): string[] {
   const rules = [...WEB_PORTS, ...allow];
   const withoutRule = ports.filter((port) => !port.loopback && !rules.some((rule) => namesPort(rule, port)));
   return inRanges(withoutRule, ({ service }) => service).map(({ first, numbers }) => {
     const cause = `${describeRange(first, numbers)} would be open to the internet, as the machines may be public`;
+    // No rule can name such a port: a rule needs the number, and only knows tcp and udp.
     if (first.published === undefined || first.protocol === 'sctp')
       return `${cause}; give it a number and tcp or udp, and a rule; or set hosts.firewall.publishedPorts to closed or open`;
     const rule = ruleFor({ ...first, published: first.isSecret ? '<its number>' : numbers });

@@ -44,7 +44,10 @@ export const userName = like(
 
 export const device = like(/^\/dev\/[A-Za-z0-9._:/+-]+$/, 'must be a disk, such as /dev/sdb or /dev/disk/by-id/…');
 
-/** A folder on a host, without characters that are special to systemd, exports(5) or a shell. */
+/**
+ * A folder on a host, such as `/srv/share`, without characters that are special to systemd, exports(5) or a shell. No
+ * name in it starts with a dot, which rules out `..`.
+ */
 export const folder = like(
   /^(\/[A-Za-z0-9_@+-][A-Za-z0-9._@+-]*)+$/,
   'must be an absolute path of letters, digits and ._@+-, without a trailing slash',
@@ -67,7 +70,7 @@ export const serverName = like(/^[A-Za-z0-9][A-Za-z0-9.:-]*$/, 'must be a host n
 /** An option of exports(5) or nfs(5). */
 export const nfsOption = like(/^[A-Za-z0-9_.:=/@+-]+$/, 'must be one option, such as no_root_squash');
 
-/** An address, or a network in CIDR form. */
+/** An address, or a network in CIDR form. An IPv6 address with a zone, such as `fe80::1%eth0`, is refused. */
 export const network: TextRule = {
   isGood: (text) => (text.includes('/') ? parseCidr(text) !== undefined : isIP(text) !== 0 && !text.includes('%')),
   error: 'must be an address, or a network such as 10.0.0.0/24',

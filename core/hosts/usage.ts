@@ -69,6 +69,10 @@ function secondsAhead(clock: number, asked: { begin: number; end: number }): num
   return clock - nearestTimeOfCall;
 }
 
+/**
+ * Reads the line `logs=`, which has the parts of daemon.json and of the engine's flags that are about logs, such as
+ * `--log-driver=local`. Returns undefined if the engine is stopped, or its settings couldn't be read.
+ */
 function logDefaultIn(text: string): LogDefault | undefined {
   const settings = /^logs=(.*)$/m.exec(text)?.[1];
   if (settings === undefined || settings.includes('Permission denied')) return undefined;

@@ -146,8 +146,8 @@ function tls({ acme, hasAuthority }: Settings): object {
     { subjects: ['_acme.invalid', SLOTS.acmeNames], issuers: [issuers.acme] },
     ...(hasAuthority ? [{ subjects: ['_internal.invalid', SLOTS.internalNames], issuers: [issuers.internal] }] : []),
   ];
-  // `automate` gives the covered names certificates of their own. Without it, Caddy 2.10 and later would serve them
-  // with the certificate of a wildcard that has another issuer.
+  // A name is "covered" if it has the issuer `acme`, and an `internal` wildcard matches it, as `*.example.org` does
+  // `shop.example.org`. Without `automate`, Caddy 2.10 and later would serve it with the wildcard's certificate.
   const certificates = { load_files: [SLOTS.ownCertificates], automate: [SLOTS.coveredNames] };
   // Looking for certificates to renew costs nothing. Caddy's ten minutes are too long for short-lived ones.
   return { certificates, automation: { policies, renew_interval: '20s' } };

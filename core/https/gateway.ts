@@ -13,7 +13,10 @@ export const SOCKETS_FOLDER = '/gateways';
 /** The header in which a proxy names the host and port for a request. So a gateway's configuration never changes. */
 const TARGET_HEADER = 'Pulumi-Swarm-Target';
 
-/** Swarm allows 63 letters, digits, `-` and `_` for the name of a service (swarmkit, controlapi/common.go). */
+/**
+ * Up to 62 lowercase letters and digits, with `-` and `_` between them. That is a little stricter than swarm's rule for
+ * the name of a service, which allows 63 and capitals (swarmkit, controlapi/common.go).
+ */
 const USABLE_NAME = /^(?=.{1,62}$)[a-z\d]+([_-]+[a-z\d]+)*$/;
 
 /**
@@ -32,8 +35,8 @@ export function gatewayNetworks(sites: readonly Site[]): string[] {
 }
 
 /**
- * Returns the name of a network's gateway in the compose file, such as `gateway-shop_default`. If swarm would refuse
- * that name, a hash stands for the network.
+ * Returns the name of a network's gateway in the compose file, such as `gateway-shop_default`. If the name in the
+ * swarm wouldn't match {@link USABLE_NAME}, a hash stands for the network.
  */
 export function gatewayName(stack: string, network: string): string {
   if (USABLE_NAME.test(`${stack}_gateway-${network}`)) return `gateway-${network}`;
@@ -74,6 +77,7 @@ export function gatewayConfiguration(): object {
     transport: { protocol: 'http', dial_timeout: '2s', keep_alive: { enabled: false } },
     load_balancing: RETRIES,
   };
+  // gateway.sh sets NEW_SOCKET to a temporary path, and renames the socket once Caddy listens on it.
   const server = { listen: ['unix/{env.NEW_SOCKET}'], routes: [{ handle: [toService] }] };
   return {
     admin: { disabled: true, config: { persist: false } },

@@ -68,6 +68,8 @@ export function planInterim(
     if (privatePorts?.includes(`${port.PublishedPort}/tcp`)) return false;
     const isKnownPublic = privatePorts !== undefined;
     const isInMesh = port.PublishMode !== 'host';
+    // Another of the user's stacks takes the port in its own release, and gives it back if that fails. Until then, a
+    // port in the routing mesh stays for the site, unless it may have been private.
     if (nextStack !== HTTPS_STACK) return awaitsSite && isKnownPublic && isInMesh;
     // The proxies take the port. It only stays if they are deployed after this stack: they wait for the stacks of their
     // sites, and for a stack that has their port in the routing mesh.

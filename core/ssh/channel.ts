@@ -147,6 +147,10 @@ export function exitOf(channel: Channel, stderr: Pick<Output, 'write'>): Promise
   });
 }
 
+/**
+ * Returns the error for a channel that has closed too early. An ordinary exit code before the start token is from sudo
+ * or the login shell, so the command wasn't run. Without a code, or after a signal, the session was cut off.
+ */
 function unfinished(exit: Exit | undefined, greeting: Greeting, stderr: Output): Error {
   if (!exit || exit.signal !== undefined) return new UnfinishedError();
   return new NotRunError({ ...exit, stdout: greeting.text(), stderr: stderr.text() });

@@ -62,6 +62,7 @@ export class Declarations {
       attachable: Attachable || undefined,
       internal: Internal === true || undefined,
       labels: this.variables.inRecord(key, ownLabels(Labels)),
+      // `ipam` is left out if the network has no subnets, or only those that swarm may have chosen.
       ipam: subnets.every(this.swarm.isAssigned) ? undefined : { config: subnets.map((subnet) => ({ subnet })) },
     }));
   }

@@ -88,6 +88,7 @@ export function serviceEntry(key: string, spec: ServiceSpec, collectors: StackCo
     dns_opt: (container.DNSConfig as { Options?: string[] } | undefined)?.Options,
     group_add: container.Groups,
     security_opt: securityEntry(container),
+    // `10.0.0.5 db` becomes `db:10.0.0.5`.
     extra_hosts: fields.extra_hosts?.map((line) => line.replace(/^(\S+) (.*)$/s, '$2:$1')),
     memswap_limit: swapLimit(spec.TaskTemplate),
     sysctls: container.Sysctls,
@@ -140,6 +141,7 @@ function deployEntry(
   const generic = (Resources?.Reservations?.GenericResources ?? []) as {
     DiscreteResourceSpec?: { Kind: string; Value: number };
   }[];
+  // The labels are written below, from the spec. A compose file has no key for a job's `max_concurrent`.
   const { labels: _labels, max_concurrent: _concurrent, ...rest } = fields as Record<string, unknown>;
   // A job's restart condition is written even if it is the default: without a policy, the job would run only once.
   const condition = isJob(spec.Mode) && RestartPolicy ? { condition: RestartPolicy.Condition ?? 'any' } : {};
@@ -153,6 +155,7 @@ function deployEntry(
       preferences: preferences.map(({ Spread }) => ({ spread: Spread?.SpreadDescriptor })),
     },
     resources: {
+      // The limit of swap is written outside `deploy`, as `memswap_limit`.
       limits: { ...typed(fields.resources?.limits), swap: undefined },
       reservations: {
         ...typed(fields.resources?.reservations),
@@ -194,7 +197,10 @@ function swapLimit({ Resources }: TaskSpec): unknown {
   return swap < 0 ? swap : sizeText(swap + (Limits?.MemoryBytes ?? 0));
 }
 
-/** Returns the short syntax, unless the port needs its `mode` written: in mode host, and as a mail port. */
+/**
+ * Returns the short syntax, unless the port needs its `mode` written: in mode host, and as a mail port such as 25,
+ * which the parser refuses without a `mode`.
+ */
 function portEntry({ TargetPort, PublishedPort, Protocol, PublishMode }: ApiPort): unknown {
   const published = PublishedPort === 0 ? undefined : PublishedPort;
   const port = { target: TargetPort, published, protocol: Protocol, mode: PublishMode ?? 'ingress' };

@@ -36,6 +36,7 @@ export function composeText(file: Readonly<Record<string, unknown>>): string {
 function nodeOf(value: unknown): unknown {
   if (value instanceof Variable) return new Scalar(`\${${value.name}}`);
   if (value instanceof FileMode) return Object.assign(new Scalar(value.bits), { format: 'OCT' });
+  // Doubles each dollar sign, so that it starts no variable. In a replacement, `$$` stands for one.
   if (typeof value === 'string') return textScalar(value.replaceAll('$', '$$$$'));
   if (Array.isArray(value)) return Object.assign(new YAMLSeq(), { items: value.map(nodeOf) });
   if (!isMapping(value)) return new Scalar(value);
@@ -47,7 +48,9 @@ function nodeOf(value: unknown): unknown {
 /** Returns a scalar on one line, in quotes where some parser could take it for anything but this text. */
 function textScalar(text: string): Scalar {
   const scalar = new Scalar(text);
+  // Anything but printable ASCII, such as a line break, may need an escape, which only double quotes have.
   if (/[^ -~]/.test(text)) scalar.type = Scalar.QUOTE_DOUBLE;
+  // A text that begins like a number, such as `0440` or `22:22`, could be read as one.
   else if (/^[-+]?\.?\d/.test(text)) scalar.type = Scalar.QUOTE_SINGLE;
   return scalar;
 }

@@ -19,6 +19,7 @@ const SECRET_WORD =
 const SECRET_FORMS = [
   // A URL with a login or a token, and a connection string of Go's MySQL driver.
   /:\/\/[^\s/@]+@|@(?:tcp|unix)\(/,
+  // A password in a command: `mysqldump -u root -pPASS` and `redis-cli -a PASS`.
   /\b(?:mysql|mariadb)\w*\s(?:.*\s)?-p\S/,
   /\bredis-cli\s(?:.*\s)?-a\s/,
   // Whoever has the address of a webhook may use it.
@@ -41,6 +42,7 @@ export class Variables {
 
   /** @param environment names and values in the environments of all services of the stack */
   constructor(environment: readonly (readonly [string, string])[]) {
+    // A value that starts with a slash is taken for a path, as in DB_PASSWORD_FILE=/run/secrets/db.
     this.passwords = environment
       .filter(([name, value]) => looksSecret(name) && value.length >= SHORTEST_SECRET && !value.startsWith('/'))
       .map(([, value]) => value);
@@ -74,6 +76,7 @@ export class Variables {
       const followsSecretOption = isRedisPassword || (isOption(before) && looksSecret(before));
       const isMysqlPassword = /^-p./.test(word) && words.some((other) => /^(?:mysql|mariadb)/.test(other));
       if (followsSecretOption || isMysqlPassword) return this.hide(nameWords, word);
+      // An option without a value, such as `--password`, looks secret but isn't.
       if (isOption(word) || !this.isSecret(word)) return word;
       return this.hide(nameWords, word);
     });

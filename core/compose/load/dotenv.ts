@@ -16,6 +16,7 @@ interface Assignment {
 
 /** What precedes the next name: spaces, empty lines and a comment. */
 const GAP = /\s+|#[^\n]*/y;
+/** The start of an entry: `A=`, `export A = `, `A: `, or `A` alone on its line. Captures the name and separator. */
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t\u00a0]*(?:([=:])[ \t\u00a0]*|(?=\n|$))/uy;
 
 /** Lists the variables of a file. A name without a value sets nothing, and is left out. */
@@ -75,6 +76,7 @@ function closingQuote(text: string, open: number): number {
   return -1;
 }
 
+/** In single quotes, `\'` is the only escape. A dollar sign is text, so it is doubled for the template. */
 function singleQuoted(value: string): string {
   return value.replaceAll(/\\[^]|\$/g, (found) => (found === "\\'" ? "'" : found.replace('$', '$$$$')));
 }

@@ -160,6 +160,7 @@ class Resolver {
     if (file === undefined) return undefined;
     if (!this.files.has(file)) {
       const document = this.reading.documentAt(at, file, inFolder(at.scope, path.posix.dirname(file)));
+      // A file that isn't valid YAML keeps its problems. In any other, only the problems of its services count.
       const isBroken = document?.value === null && document.source.problems.length > 0;
       if (!isBroken) document?.source.retractWhere(([section]) => section !== 'services');
       this.files.set(file, document && !isBroken ? new ServicesOfFile(document) : undefined);

@@ -36,6 +36,7 @@ export function resolveDocument(document: Document, reading: Reading, chain: rea
 function withIncludes(document: Document, reading: Reading, chain: readonly string[]): Layer {
   const at = new Cursor(document.source, [], document.value).at('include');
   if (!at.present || !reading.isKnown(at)) return document;
+  // `items` reports a value that isn't a list. The included files are then missing from the stack.
   if (!Array.isArray(at.value)) reading.isWhole = false;
   const included = at.items().flatMap((entry) => {
     const layer = readEntry(entry, reading, chain);

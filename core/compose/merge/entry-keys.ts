@@ -13,7 +13,11 @@ export function entryOfPair(item: Tree): [string, Tree] | undefined {
     : [text.slice(0, equals), { from: item.from, value: text.slice(equals + 1) }];
 }
 
-/** Expands a port range in short syntax into one entry per port. Returns other entries unchanged. */
+/**
+ * Expands a port range in short syntax into one entry per port: `8000-8001:80-81` gives `8000:80` and `8001:81`, and
+ * `8000-8001:80` gives `8000:80` and `8001:80`. Entries in long syntax stay as they are, and so do invalid ones, which
+ * are reported when the merged file is read.
+ */
 export function expandPortRange(port: Tree): Tree[] {
   const [, address, published, target = '', protocol] = SHORT_PORT.exec(textOf(port) ?? '') ?? [];
   const targets = readRange(target);

@@ -37,6 +37,7 @@ function envFileKey(entry: Tree): string | undefined {
   return file && fileIn(entry.from.source.scopeAt(entry.from.path), file);
 }
 
+/** Joins `extra_hosts`, in which `db:10.0.0.5` and `db=10.0.0.5` are the same entry. */
 const hosts: Rule = (base, over) =>
   distinct((host) => textOf(host)?.replace(/[=:]/, '='))(hostList(base), hostList(over));
 

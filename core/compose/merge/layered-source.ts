@@ -64,6 +64,7 @@ export class LayeredSource extends Source {
     const { origin, below } = this.nearestOrigin(keys);
     // Each entry of an assembled mapping has its own origin, so a key without one has been removed.
     if (origin.kind === 'mapping') return below.length === 0;
+    // A list or a key of MIXED may have values of several files, so its origin doesn't tell whether this one is gone.
     const isMixed = origin.kind === 'list' || position !== -1 || keys.some((key) => MIXED.includes(String(key)));
     return isMixed || origin.source === source;
   }

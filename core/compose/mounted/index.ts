@@ -141,6 +141,7 @@ function sendToNodes(
     stack.addMount(pathMount.service, { type: 'tmpfs', target: mount.target, read_only: true, tmpfs: { mode: 0o755 } });
   for (const [file, fileKind] of Object.entries(listed.files)) {
     const isSecret = kind === 'secret' || fileKind === 'secret';
+    // An empty file has nothing to hide, and is always sent as a config; see EMPTY_FILE.
     const section = isSecret && fileKind !== 'empty' ? 'secrets' : 'configs';
     stack.addFile(pathMount.service, section, posix.join(path, file), posix.join(mount.target, file), fileKind);
   }
@@ -153,6 +154,7 @@ function checkNesting(mounts: readonly PathMount[]): void {
     // For `data/db/wal`: `.`, `data` and `data/db`.
     const top = path.startsWith('/') ? '/' : '.';
     const ancestors = path.split('/').map((_, length, segments) => segments.slice(0, length).join('/') || top);
+    // `.` is listed for every relative path, but doesn't contain `../data`.
     const containsPath = (folder: string): boolean => folder !== path && !(folder === '.' && path.startsWith('..'));
     const outer = ancestors.find((folder) => containsPath(folder) && paths.has(folder));
     if (outer !== undefined)

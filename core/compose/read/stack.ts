@@ -93,7 +93,8 @@ function readVolume(volume: Cursor, isMounted: boolean): VolumeModel {
   volume.support(VOLUME_KEYS);
   const options = volume.at('driver_opts').textMap();
   // A volume that binds a relative folder (`o: bind`, `device: ./data`) is refused. Docker compose makes such a path
-  // absolute, but a node would take it as it is, and keep a volume that can't be mounted.
+  // absolute, but a node would take it as it is, and keep a volume that can't be mounted. A volume that no service
+  // mounts does no harm, as no node creates it.
   if (isMounted && /^[.~]/.test(options.device ?? '') && boundFolder({ Options: options }) !== undefined) {
     const fix =
       'in place of this volume, mount the folder in the service, as in `./data:/data`; or name an absolute path of the nodes';

@@ -31,6 +31,7 @@ export function parseComposeYaml(text: string): ComposeYaml {
 }
 
 function problemsOf({ documents: [first, second], slip, lineOf }: ParsedYaml): YamlError[] {
+  // `slip` names a common mistake that has caused the parser's errors, so it is reported instead of them.
   if (slip) return [slip];
   const errors = [...(first?.errors ?? []), ...(first?.warnings ?? [])].slice(0, MAX_ERRORS);
   const problems = errors.map((error) => new YamlError(describeError(error), lineOf(error.pos[0])));
@@ -44,6 +45,7 @@ function describeError({ code, message }: YAMLError): string {
   // Without the tag, which may be a password.
   if (code === 'TAG_RESOLVE_FAILED')
     return `unknown tag; use ${RESET} or ${OVERRIDE}, or put text that begins with ! in quotes`;
+  // YAML reads a star alone, as in `ORIGINS: *`, as an alias with an empty name.
   const isStar = code === 'BAD_ALIAS' && message.includes('empty');
   return `not valid YAML: ${isStar ? 'put * in quotes' : message}`;
 }

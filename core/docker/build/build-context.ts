@@ -139,6 +139,7 @@ export function ignoreFileOf(folder: string, dockerfile: string): string {
  * escapes, but all know that wildcard.
  */
 export function patternFor(relativePath: string): string {
+  // Special are: `!` and `#` at the start, white space at either end, line breaks, and `*[]\^` anywhere.
   return relativePath.replaceAll(/^[\s!#]|[*[\]\\^\r\n]|\s$/g, '?');
 }
 
@@ -149,6 +150,7 @@ export function patternFor(relativePath: string): string {
 function selectPaths(folder: string, dockerfile: string): { included: string[]; atRisk: string[] } {
   const rules = new IgnoreRules(readRules(folder, dockerfile), ignoreFileOf(folder, dockerfile));
   const root = fs.realpathSync(folder);
+  // The empty path stands for the context's own folder.
   if (pathsInContext(root, STATE_FOLDER).includes(''))
     throw new Error('is the folder of the state; choose another one');
   const withheld = new Set(withheldProjectFiles().flatMap((file) => pathsInContext(root, file)));
@@ -177,6 +179,7 @@ function selectPaths(folder: string, dockerfile: string): { included: string[]; 
     included: walked.filter(
       (relativePath) => !withheldPaths.some((withheldPath) => `${relativePath}/`.startsWith(`${withheldPath}/`)),
     ),
+    // With any `!` rule, even an ignored path counts: `!**/*.json` would include files of an ignored `.state`.
     atRisk: withheldPaths.filter((relativePath) => rules.hasExceptions || !rules.ignores(relativePath)),
   };
 }

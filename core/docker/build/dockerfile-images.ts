@@ -64,7 +64,7 @@ function imageUses(dockerfile: string, args: Variables, target?: string): ImageU
   };
   const targetStages = target ? stages.filter(({ name }) => name === target.toLowerCase()) : stages.slice(-1);
   const needed = new Set(target === undefined ? stages : targetStages);
-  // The loop also visits the stages that it adds.
+  // The loop also visits the stages that it adds. A source that is an image adds nothing, as `stage` is in the set.
   for (const stage of needed) for (const source of stage.sources) needed.add(stageFor(source, stage) ?? stage);
   return [...needed]
     .flatMap((stage) => stage.sources.filter((source) => !stageFor(source, stage)))
@@ -77,6 +77,7 @@ function stagesOf(dockerfile: string, args: Variables): Stage[] {
   for (const instruction of parseInstructions(dockerfile)) {
     const { text } = instruction;
     // FROM only sees the arguments that are declared above the first stage.
+    // One instruction may declare several, with or without a default: `ARG A B=1 C="x y"`.
     const declared =
       stages.length === 0 && /^ARG\s/i.test(text) ? text.matchAll(/\s(\w+)(?:=("[^"]*"|'[^']*'|\S*))?/g) : [];
     for (const [, name = '', fallback] of declared) {
@@ -94,7 +95,10 @@ function stagesOf(dockerfile: string, args: Variables): Stage[] {
 
 const FROM = /^(FROM\s+(?:--\S+\s+)*)(\S+)/i;
 
-/** Replaces the images and stages that an instruction names. */
+/**
+ * Replaces the images and stages that an instruction names: `x` in `FROM x`, `COPY --from=x` and
+ * `RUN --mount=type=bind,from=x`.
+ */
 function replaceSources(instruction: string, replace: (written: string) => string): string {
   return instruction
     .replace(FROM, (_, start: string, written: string) => start + replace(written))
@@ -110,6 +114,7 @@ function expand(word: string, values: ReadonlyMap<string, string>): string {
     if (operator.endsWith('+')) return isSet ? expand(other, values) : '';
     return isSet ? (value ?? '') : expand(other, values);
   };
+  // Removes quotes, and turns `$A` into `${A}`.
   const braced = word.replaceAll(/["']/g, '').replaceAll(/\$(\w+)/g, '$${$1}');
   return braced.replaceAll(/\$\{(\w+)(?:(:?[-+])((?:[^{}]|\{\w+\})*))?\}/g, fill);
 }

@@ -18,6 +18,7 @@ export function buildKitFeatures(dockerfile: string): string[] {
     const [, name, flags = '', rest = ''] = /^(?:ONBUILD\s+)?(RUN|COPY|ADD)((?:\s+--\S+)*)(\s.*)?$/is.exec(line) ?? [];
     if (name === undefined) return [];
     const used = flags.split(/\s+/).flatMap((flag) => BUILDKIT_FLAG.exec(flag)?.[0] ?? []);
+    // Matches `<<EOF`, `<<-EOF` and `3<<EOF`, but neither `<<<word` nor a shift such as `$((1 << 4))`.
     const hasHeredoc = /\s\d*<<-?\s*[^\s<\d]/.test(rest.replaceAll(QUOTED, 'text'));
     return [...used.map((flag) => `${name.toUpperCase()} ${flag}`), ...(hasHeredoc ? [HEREDOC] : [])];
   });
@@ -31,6 +32,7 @@ export function buildKitFeatures(dockerfile: string): string[] {
 export function copiesOf(dockerfile: string): { source: string; destination: string }[] {
   let folder = '/';
   return instructionsOf(dockerfile).flatMap((line) => {
+    // Splits `COPY a b` and `COPY ["a", "b"]` into the same words.
     const [name = '', ...words] = line.match(/[^\s"',[\]]+/g) ?? [];
     const paths = words.filter((word) => !word.startsWith('--'));
     const destination = posix.resolve(folder, paths.at(-1) ?? '');

@@ -11,7 +11,9 @@ interface Rule {
   expression: RegExp;
   /** The last path segment of the pattern. */
   name: string;
-  /** The beginning of the pattern, up to its first wildcard. */
+  /**
+   * The text with which every match begins: `src/` for `src/*.ts`. Empty if the pattern has a `|`, which may mean "or".
+   */
   start: string;
 }
 
@@ -88,11 +90,13 @@ function expressionOf(pattern: string): string {
     if (before === '**/') return ANY_FOLDERS + plain;
     return after ? `${plain}.*` : plain;
   }
-  // Docker leaves `|` as it is, so beside a wildcard it means "or".
+  // Translates the wildcards `**`, `*` and `?`, and escapes `.+(){}$`. An escape such as `\[` and a count such as `{2}`
+  // stay. Docker also leaves `|` as it is, so beside a wildcard it means "or".
   const forGo = pattern.replaceAll(/\*\*\/?|\\.|\{\d+(?:,\d*)?\}|[*?.+(){}$]/gsu, (token, at: number) => {
     if (token.startsWith('**')) return at + token.length === pattern.length ? '.*' : ANY_FOLDERS;
     return token.length > 1 ? token : (WILDCARDS[token] ?? `\\${token}`);
   });
+  // Translates what JavaScript spells differently: escapes, classes such as `[[:digit:]]`, and a `]` without its `[`.
   return forGo.replaceAll(/\[(?:\[:\w+:\]|\\.|[^\\\]])+\]|\\.|\]/gsu, (token) =>
     token === ']' ? literal(token) : token.replaceAll(/(?<!^)\[:\w+:\]|\\./gsu, fromGo),
   );

@@ -36,6 +36,7 @@ export async function logIn(connection: Connection, attempt: Attempt): Promise<L
         if (refusal) client.emit('error', refusal);
         return refusal === undefined;
       },
+      // Turns off ssh2's own time limit, as `attempt.signal` ends the attempt.
       readyTimeout: 0,
       keepaliveInterval: attempt.keepaliveSeconds * 1000,
       keepaliveCountMax: KEEPALIVE_MISSES,

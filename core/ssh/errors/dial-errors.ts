@@ -74,6 +74,7 @@ export function isTransient(error: unknown): boolean {
   if (error instanceof TimeLimitError) return true;
   if (error instanceof OpenSshError) return error.isTransient;
   const { code } = error as { code?: unknown };
+  // Either a jump host couldn't connect to the machine, or the connection to the jump host was lost.
   if (isConnectFailure(error) || isNotStarted(error)) return true;
   return (typeof code === 'string' && TRANSIENT_CODES.includes(code)) || isClosedBeforeLogin(error);
 }
