@@ -86,8 +86,8 @@ export class SshConnection {
         sudo: await this.sudo(),
       });
       return this.execute(remote, options, signal).catch((error: unknown) => {
-        // A user's command with a syntax error looks as if it had never started, as the shell runs nothing of that
-        // line. So that counts as the command's result, unless sudo has refused it.
+        // `loginShell` is set for a user's own command. With a syntax error, it looks as if it had never started, as
+        // the shell runs nothing of that line. So that counts as the command's result, unless sudo has refused it.
         if (loginShell && error instanceof NotRunError && !sudoFix(error.result.stderr, '')) return error.result;
         throw error;
       });

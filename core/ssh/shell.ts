@@ -51,6 +51,8 @@ export function remoteCommand(command: string, options: CommandOptions = {}): Ma
     return { commandLine, passwordLine: `${sudo.password}\n`, preamble: `\n${preamble}` };
   }
   if (sudo) return { commandLine: `${SUDO.withoutPassword} ${inSh(withStartToken(reader + command))}`, preamble };
+  // sshd passes the command line to the login shell anyway. Only variables need a detour: `sh` reads them, and then
+  // starts the login shell.
   if (loginShell && reader === '') return { commandLine: withStartToken(command), preamble };
   const run = loginShell ? `exec "\${SHELL:-/bin/sh}" -c ${quote(withStartToken(command))}` : withStartToken(command);
   return { commandLine: `exec ${inSh(reader + run)}`, preamble };
@@ -103,7 +105,10 @@ export function inSh(script: string): string {
   return lines.length === 1 ? `sh -c ${lines.join('')}` : `sh -c '${RUN_LINES}' sh ${lines.join(' ')}`;
 }
 
-/** Reads lines up to `end`. The shell's `read` reads byte by byte, so it consumes nothing after that line. */
+/**
+ * Reads lines up to `end` into `$_p`; `$_n` is a line break. The shell's `read` reads byte by byte, so it consumes
+ * nothing after that line.
+ */
 function readUpTo(end: string): string {
   return (
     `_n=$(printf '\\nx'); _n=\${_n%x}; _p=; ` + `while IFS= read -r _l && [ "$_l" != ${end} ]; do _p="$_p$_l$_n"; done`
@@ -120,6 +125,7 @@ function exportLine(name: string, value: string): string {
 
 /** Returns true if commands must be run with sudo. */
 export function needsSudo(connection: Pick<Connection, 'sudo' | 'user' | 'client'>): boolean {
+  // With OpenSSH, ~/.ssh/config chooses a user that isn't set, so that user may not be root.
   const { sudo, user = usesOpenSsh(connection) ? undefined : DEFAULT_USER } = connection;
   return sudo === true && user !== 'root';
 }

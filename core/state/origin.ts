@@ -88,6 +88,7 @@ function imageIn({ type, inputs, outputs }: StoredResource): OriginImage | undef
   }
   if (type === 'swarm:index:NodeImage') {
     const source = inputs as ImageSource & { image: string; from?: string };
+    // With `from`, this is a node's copy of a promoted image, which its PromotedImage lists already.
     return source.from === undefined ? { image: source.image, options: buildOptionsOf(source) } : undefined;
   }
   // An image that is pushed to a registry. One without `imageName` is skipped: an earlier version of pulumi-swarm has

@@ -57,11 +57,13 @@ export function subjectOf(urn: string): Subject {
   // These resources are named `<machine>/<image>` and `<machine>/<stack>`.
   if (kind === 'image' || kind === 'schedules')
     return { kind, name: name.replace(/\/.*/, ''), item: name.replace(/^[^/]*\//, '') };
+  // `node2-members` is the part of node2's set-up that tells it about the other hosts.
   if (kind === 'host' && name.endsWith(MEMBERS_SUFFIX))
     return { kind, name: name.slice(0, -MEMBERS_SUFFIX.length), item: '' };
   if (['swarm:machines:Uml', 'swarm:machines:ContainerGroup'].includes(parent) && name.endsWith('-ports'))
     return { kind: 'forwarded ports', name: name.replace(/-ports$/, ''), item: '' };
   if (kind) return { kind, name, item: '' };
+  // Matches this package's other types, providers, the root of the Pulumi stack, and the empty type of an empty URN.
   const isOnlyInState = /^(swarm:|pulumi:providers:|pulumi:pulumi:Stack$|$)/.test(type);
   if (isOnlyInState) return { kind: 'record', name, item: '' };
   return { kind: parent.startsWith('swarm:') ? 'part' : 'foreign', name, item: type };

@@ -25,7 +25,7 @@ export function childPath(parent: PropertyPath, key: string | number): PropertyP
   return parent === '' ? key : `${parent}.${key}`;
 }
 
-/** Splits a property path into its keys and indices. */
+/** Splits a property path into its keys and indices: `nodes[0].labels["a.b"]` into nodes, 0, labels and a.b. */
 export function pathSegments(path: PropertyPath): (string | number)[] {
   const matches = path.matchAll(/\[(\d+)\]|\[("(?:[^"\\]|\\.)*")\]|([^.[]+)/g);
   return [...matches].map(([, index, quoted, plain = '']) => {
@@ -48,6 +48,6 @@ export function containsUnknown(value: unknown): boolean {
 export interface StateEncoding {
   /** @param secretPaths paths whose values have to stay where they are */
   encode(properties: PropertyMap, secretPaths: ReadonlySet<PropertyPath>): PropertyMap;
-  /** @param secretPaths receives the paths of secrets that are missing in `encoded` */
+  /** @param secretPaths receives the paths of the secrets that decoding adds, such as a login that wasn't stored */
   decode(encoded: PropertyMap, secretPaths?: Set<PropertyPath>): PropertyMap;
 }

@@ -26,6 +26,7 @@ const FIRST_NETWORKS_PREFIX = 16;
  */
 export function poolWithout(addresses: readonly string[], subnetSize: number): string | undefined {
   const isFree = (pool: Network): boolean => !addresses.some((address) => contains(pool, address));
+  // With networks of /12 or larger, a block has room for one at most, which the ingress network would take.
   if (isFree(DOCKER_POOL) || subnetSize <= BLOCK_PREFIX) return undefined;
   const blocks = Array.from({ length: BLOCKS }, (_, index) =>
     subnetAt(DOCKER_POOL, BLOCK_PREFIX - DOCKER_POOL.prefix, (FIRST_BLOCK + index) % BLOCKS),

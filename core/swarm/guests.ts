@@ -112,6 +112,7 @@ export class Holders {
     for (const { Spec } of services) {
       const [stack, holder] = [stackOf(Spec), guestOf(Spec) ?? owner];
       if (stack !== undefined) add('stacks', stack, holder);
+      // Host names are in the labels of the stacks that are generated for the sites, such as `https--shop`.
       if (!isHttpsStack(stack)) continue;
       for (const { name } of servedNames(Spec.TaskTemplate.ContainerSpec?.Labels ?? {})) add('hostNames', name, holder);
     }

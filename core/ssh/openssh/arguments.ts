@@ -96,6 +96,8 @@ function masterArguments(
 
 /** Returns the command that connects through the login at a jump host, and fails if that has ended. */
 function proxyCommandThrough(controlPath: string): string {
+  // ssh only uses the socket (-S), so `jump-host` is a placeholder. If the socket is gone, ssh would connect by itself:
+  // `ProxyCommand=false` prevents that.
   const words = ['ssh', '-F', 'none', '-S', controlPath, '-o', 'ProxyCommand=false', '-W', '[%h]:%p', 'jump-host'];
   return words.map(quote).join(' ');
 }
@@ -103,6 +105,7 @@ function proxyCommandThrough(controlPath: string): string {
 /** Returns the options to trust nothing but KNOWN_HOSTS, and to ask for one type of key first. */
 function hostKeyOptions(settings: Settings, folder: string, { type }: Pick<PublicHostKey, 'type'>): string[] {
   const { hostKeyAlgorithms: allowed } = settings;
+  // The algorithms of this type include those for its certificates, such as `ssh-ed25519-cert-v01@openssh.com`.
   const first = allowed.filter((name) => algorithmsFor(type).includes(name.replace('-cert-v01@openssh.com', '')));
   return [
     ...trustOnly(`${folder}/${KNOWN_HOSTS}`),

@@ -8,9 +8,10 @@ import { fingerprint, type PublicHostKey } from '../keys/host-key';
 import { lastLines } from '../output';
 import { destination } from './options';
 
-/** Lines that add nothing to the cause. */
+/** Lines that add nothing to the cause. Those that start with `@` are the box around a warning of ssh. */
 const NOISE = /^(debug\d:|OpenSSH_|Warning: Permanently added|Connection closed by UNKNOWN|Disconnected from|@)/;
 
+/** Failures that another attempt may overcome, as while a machine boots. */
 const TRANSIENT =
   /Connection (refused|timed out|reset|closed)|Operation timed out|No route to host|Network is unreachable|Host is down|Temporary failure in name|exchange_identification/;
 

@@ -47,7 +47,9 @@ export class SshProcess {
       // The user sees what ssh prints until the login, but nothing from this warning on: its advice is about the
       // temporary known_hosts, and the error of the connection has the right fix.
       hasOtherKey ||= line.includes('REMOTE HOST IDENTIFICATION HAS CHANGED');
-      if (!this.isLoggedIn && !hasOtherKey && /[^\s@]/.test(line)) attempt.onMessage?.(line);
+      // ssh draws a box around its warnings with lines of `@`.
+      const hasText = /[^\s@]/.test(line);
+      if (!this.isLoggedIn && !hasOtherKey && hasText) attempt.onMessage?.(line);
     });
     // Detached, so that ssh has no terminal to ask on, and survives Ctrl-C: a step may need the connection to finish.
     this.child = spawn('/bin/sh', ['-c', SUPERVISE, 'sh', this.folder, ...plan.arguments], {

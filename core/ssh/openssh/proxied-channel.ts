@@ -124,6 +124,8 @@ export class ProxiedChannel extends Duplex implements Channel {
   private deliver(output: Readable, data: Buffer): void {
     if (this.hasEnded || data.length === 0) return;
     this.received += data.length;
+    // Only unread standard output makes the machine wait. Both outputs share one window, so unread error output would
+    // otherwise block the command.
     if (!output.push(data) && output === this) this.wantsData = false;
     this.adjustWindow();
   }

@@ -49,6 +49,7 @@ export function parseSettings(output: string): Settings {
   return {
     user: values.get('user') ?? DEFAULT_USER,
     hostName,
+    // ssh looks up a `HostKeyAlias` without a port, which is how known_hosts writes the default port.
     knownAs: alias === undefined ? { host: hostName, port } : { host: alias, port: DEFAULT_PORT },
     userKnownHostsFiles: files('userknownhostsfile'),
     globalKnownHostsFiles: files('globalknownhostsfile'),

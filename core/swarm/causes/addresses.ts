@@ -29,6 +29,7 @@ export function fullNetwork(
     const subnets = (network.IPAM?.Config ?? []).flatMap(({ Subnet, IPRange }) => IPRange ?? Subnet ?? []);
     const usable = usableAddresses(subnets.flatMap((subnet) => parseNetwork(subnet)?.prefix ?? []));
     const { tasks, services, nodes } = usersOf(network, snapshot);
+    // `usable` is 0 for a network without a known IPv4 subnet, which can't be judged.
     if (usable === 0 || tasks + services + nodes < usable) continue;
     return {
       cause:

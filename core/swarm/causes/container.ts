@@ -16,7 +16,7 @@ const LONGEST_OUTPUT = 300;
 
 /**
  * Returns the first cause that applies: the kernel has killed the container for lack of memory; its health check fails;
- * it was killed while it had a memory limit, which is probably the first cause too.
+ * it was killed while it had a memory limit, and so has probably run out of memory too.
  * @param container undefined if it can't be read
  */
 export function causeInContainer(task: ApiTask, node: string, container?: ApiContainer): Cause | undefined {
@@ -79,8 +79,10 @@ export function failingHealthCheck(
   const laterChecks = Math.max(Health.FailingStreak - retries, 0);
   const check = Health.Log?.slice(-1 - laterChecks)[0] ?? last;
   const output = printable(check.Output.trim().replace(/\s+/g, ' ').slice(-LONGEST_OUTPUT));
+  // The texts are Docker's, for a check that it starts itself. 127 is a shell's code for an unknown command.
   const lacksProgram =
     /executable file not found|no such file or directory: unknown/.test(output) || check.ExitCode === 127;
+  // If the service declares no check, the failing one is its image's.
   const imageCheckFix = hasHealthCheck(task.Spec)
     ? ''
     : 'the check is the HEALTHCHECK of the image: if it isn’t meant for this service, as for a worker, set `healthcheck: { disable: true }`; otherwise ';

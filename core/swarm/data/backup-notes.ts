@@ -2,7 +2,7 @@
  * Says which volumes of a stack a node backs up. A worker can't ask the swarm at night, so each node has a text file
  * for each stack, the "note", which operations/backup/program/selection.sh reads. Each line of a note has a keyword and
  * the name of a volume, such as `save shop_data`:
- * - `save`: the node saves the volume if it has it. `*` stands for a template.
+ * - `save`: the node saves the volume if it has it. The template `data-{{.Task.Slot}}` is written as `data-*`.
  * - `old`: the volume's services are pinned to other nodes, so a copy on this node is an old one.
  * - `skip`: the volume has no data of the stack, or its application leaves it out.
  * - `require`: the volume is known to exist, so a backup fails if no node saves it.

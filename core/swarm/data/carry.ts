@@ -61,7 +61,8 @@ export function planCarries(
 
 /**
  * Lists the unnamed volumes to move files from: the volumes at the path that count as data. If there are none, lists
- * the volumes at the path to which the service has written files.
+ * the volumes at the path to which the service has written files. Those of several replicas, for example, don't count
+ * as data, but their files still move if the service gets a mount there.
  */
 function originsAt(path: string, service: ApiService, inventory: Inventory): Origin[] {
   const entries = unnamedData(service, inventory).filter((entry) => entry.path === path);

@@ -89,6 +89,7 @@ export function describeMissing(
   const mayLackItsDisk = device !== undefined && (reason === 'empty' || !entry.isMarked);
   if (kind === 'folder' || mayLackItsDisk)
     return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
+  // `name` may be a list of nodes, or a node that has left. The command then has a placeholder for the node.
   const target = inventory.nodes.some((one) => nameOf(one) === name) ? name : undefined;
   const copy =
     inventory.nodes.length > 1

@@ -139,8 +139,10 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
 /** True if the settings of a service suggest that it writes nothing to the data folder of its image. */
 function seemsUnused(workload: Workload, path: string): boolean {
   const folder = postgresFolder(workload);
+  // `PGDATA` leads PostgreSQL to a folder outside this volume, or into a mount below it.
   if (folder !== undefined && unnamedAbove(workload, folder) !== path) return true;
   const command = commandOf(workload.spec.TaskTemplate);
+  // Below a writable volume or folder of the compose file, the path counts as used, whatever the command is.
   return !placeAbove(workload.spec, path) && (runsClient(command) || savesNothing(command));
 }
 
@@ -184,6 +186,7 @@ export function keepImageVolumes(
   const plain = { ...workload, spec: withoutKeptMounts(workload.spec) };
   const staying: ApiMount[] = [];
   if (before) {
+    // The next spec may have kept mounts already, as in a rollback or a drain. At one path, its mount wins.
     const earlier = [...keptMounts(before), ...keptMounts(workload.spec)];
     const byTarget = new Map(earlier.map((mount) => [mount.Target, mount]));
     for (const mount of byTarget.values()) {
@@ -247,6 +250,7 @@ function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, s
     repositoryOf(imageOf(other)) === repositoryOf(imageOf(spec)) &&
     useOf({ spec: withoutKeptMounts(other), image }, path) === 'data';
   if (isDatabaseAt({ spec, image }, path) && specs.some(getsSameSubfolder)) return separateVolume;
+  // Old engines can't mount a subfolder of a volume. The entry of an interrupted join has no engine to judge.
   const lacksSubpath = (node: ApiNode): boolean =>
     !isStaleJoin(node) && !supportsSubpath(node.Description.Engine.EngineVersion);
   if (above.kind === 'volume' && nodes.some(lacksSubpath)) return separateVolume;

@@ -115,6 +115,7 @@ export function rescuePlace(spec: ServiceSpec, path: string): Place {
 export function unnamedData(service: ApiService, inventory: Inventory): DataEntry[] {
   const workload = workloadOf(service.Spec, inventory);
   const recorded = recordedUnnamed(service, inventory);
+  // Without the image, its `VOLUME`s are unknown, so only the record can tell.
   if (!workload.image) return recorded;
   const mayStillHaveFiles = (entry: DataEntry): boolean =>
     nodesOf(entry, inventory).some(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
@@ -143,6 +144,7 @@ function newestUnnamedEntry(
   if (!volume && disk && !isStoppedForUpdate(Spec)) return undefined;
   const entry: DataEntry = {
     kind: 'unnamed',
+    // The name is empty if the node couldn't be read, or the volume is gone.
     source: volume?.source ?? '',
     ...entryFor(Spec, path, [node]),
     isOfImage: true,

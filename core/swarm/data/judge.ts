@@ -1,4 +1,7 @@
-/** Compares the data that a service has with what its next task would get. Every way to start a task asks this function. */
+/**
+ * Compares the data that a service has with what its next task would get. Every way to start a task asks `findLosses`.
+ * An entry has `isOfImage` if the image names its path, by `VOLUME` or `PGDATA`: the program is known to look there.
+ */
 import { repositoryOf } from '../../compose/image';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
@@ -123,9 +126,10 @@ export function oncePerSource<One extends Loss>(losses: readonly One[]): One[] {
 function missedBy(next: Workload, loss: MissingData, inventory: Inventory): MissingData | undefined {
   const { entry } = loss;
   if (entry.kind !== 'unnamed') return isStillMounted(entry, next) ? loss : undefined;
+  // An unnamed volume is gone. That is a loss for a service that runs. For one that is created again, the record may be
+  // the state's copy, which doesn't know that a command has since moved the files to a mount. So that mount is judged.
   const place = serviceNamed(entry.service, inventory) ? undefined : placeAt(next, entry.path);
   if (!place) return loss;
-  // The state's copy of the record doesn't know that a command has moved the files since.
   return isFilled(place, next.spec, inventory) ? undefined : { ...loss, entry: { ...entry, ...place } };
 }
 
@@ -155,6 +159,7 @@ function findLeftData(
   if (nodes.length === 0 || isGivenUp(entry, next, inventory)) return undefined;
 
   const running = serviceNamed(entry.service, inventory)?.Spec;
+  // The files of a running service's unnamed volume only survive where they are carried to.
   const files = entry.kind === 'unnamed' && running ? task.carried.get(entry.path) : entry;
   if (!files) return { entry, nodes, reason: 'unreadable' };
   const comparison = { task, next, running, entry, files, entries, inventory };
@@ -165,6 +170,7 @@ function findLeftData(
 
   if (findsDataAt(entry.path, comparison)) return undefined;
   const loss: LeftData = { entry, nodes, reason: 'mount', place: placeAt(next, entry.path) };
+  // The next image names this path, so its program is certain to look there.
   if (dataPaths(next).includes(entry.path)) return loss;
   return unlessHarmless(loss, comparison);
 }
@@ -210,6 +216,7 @@ function unlessHarmless(loss: LeftData, comparison: Comparison): LeftData | unde
   // The old path has no mount, and the volume is at another path: uploads:/uploads becomes uploads:/files.
   const moved = mounted.find((other) => isSamePlace(entry, other));
   if (moved && !loss.place) {
+    // The service had data at that other path before, as when it mounted the volume twice, and only drops one mount.
     if (!added.includes(moved)) return undefined;
     return movedTarget({ ...loss, path: moved.path }, task.spec, running);
   }
@@ -246,6 +253,7 @@ function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | u
 function isGivenUp({ path }: DataEntry, next: Workload, { record: { policies } }: Inventory): boolean {
   const [place, unnamed] = [placeAt(next, path), unnamedAbove(next, path)];
   if (place) return isDisposable(place, policies);
+  // A job's unnamed volumes are always disposable, which shows no decision of the user.
   return unnamed !== undefined && !isAnyJob(next.spec) && useOf(next, unnamed, policies) === 'disposable';
 }
 
@@ -260,6 +268,7 @@ function isFilled(place: Place, spec: ServiceSpec, inventory: Inventory): boolea
 
 /** Returns the nodes on which a service may get a place. Files on other nodes, such as an old copy, are of no use to it. */
 function nodesFor({ kind, source }: Place, spec: ServiceSpec, inventory: Inventory): readonly ApiNode[] {
+  // A folder has no live copy. The service gets it on the nodes that have its volumes, or else on any that it fits.
   const volumes = kind === 'volume' ? [source] : dataVolumes(spec, [spec]).filter((name) => !isFolder(name));
   const live = volumes.flatMap((volume) => liveNodes(volume, inventory));
   return live.length > 0 ? live : inventory.nodes.filter((node) => matchesConstraints(node, ownConstraints(spec)));

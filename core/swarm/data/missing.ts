@@ -65,6 +65,7 @@ function missingMounts(service: ApiService, entries: readonly DataEntry[], inven
 function missingUnnamed(service: ApiService, inventory: Inventory): MissingData[] {
   // A service that is stopped for its update is about to get its mounts, and its files may have moved already.
   if (isStoppedForUpdate(service.Spec)) return [];
+  // Also true if all its nodes have left the swarm.
   const isGone = (entry: DataEntry): boolean =>
     nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing');
   return recordedUnnamed(service, inventory)
@@ -86,6 +87,7 @@ function reasonOn(
   // A service that has moved to another node loses nothing if its old copy had no files.
   if (!recordedNodes.includes(node) && !hadFiles) return undefined;
   if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
+  // The recorded volume had a marker, so a volume without one is a new volume of the same name.
   if (entry.isMarked && markerOn(entry, disk) === 'absent') return 'replaced';
   // An emptied folder is only a loss for a database, which never deletes all its files: somebody else has deleted them,
   // or their disk isn't mounted. Other programs may empty their folders.

@@ -26,6 +26,7 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isAcc
     (task) => task.ServiceID === ID && (task.Status.State === 'running' || isComplete(task)),
   );
   // Nothing is recorded for a service that has never worked, so that its files can be deleted without a later refusal.
+  // A service with 0 replicas hasn't failed: it wasn't meant to start.
   const hasFailedFirstStart = !hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0;
   if (hasFailedFirstStart) return [];
   const missing = isAccepted ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
@@ -35,6 +36,7 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isAcc
     const old = recorded.find((one) => one.path === entry.path && isSamePlace(one, entry));
     const areAllNodesRead =
       entry.nodes.length > 0 && entry.nodes.every(({ id }) => isInspected(entry, inventory.disks.get(id)));
+    // The old entry stays while a node is unread, as the new one would leave out that node and its data.
     if (old && !areAllNodesRead) {
       entries.push({ ...old, image: entry.image });
       continue;
@@ -45,7 +47,7 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isAcc
   return entries;
 }
 
-/** True if the user gives up all the data that a service misses. */
+/** True if the user gives up all the data that a service misses; also if it misses none. */
 export function isLossAgreed(service: string, inventory: Inventory, agreements: Agreements): boolean {
   return missingData(service, inventory).every(({ entry }) => agreements.allowsStartWithout(entry.source));
 }

@@ -66,6 +66,7 @@ function staysWithFolder({ spec, homes, foundBefore }: MountingService, folder: 
   if (isOfSystem(folder) || !mayBeRescheduled(spec)) return false;
   // The folder is shared if any node has it on a network file system. The share's server has it on its own disk.
   if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return false;
+  // A folder that was found once keeps the service on its node, even while that node can't be read.
   if (foundBefore.includes(folder)) return true;
   // Replicas that have run on several nodes aren't tied to one of them, as each node has a folder of its own.
   const hasUsedSeveralNodes =

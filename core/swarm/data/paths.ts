@@ -16,6 +16,7 @@ export function holdsCode(path: string): boolean {
   return /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(path);
 }
 
+/** Matches /dev, /proc, /sys, /tmp, /run, /var/tmp, /var/run and /var/log, and all below them. */
 const TRANSIENT = /^\/(dev|proc|sys|(var\/)?(tmp|run)|var\/log)(\/|$)/;
 
 /** True for a folder of a container that holds temporary files, a cache, logs or code. */
@@ -27,6 +28,8 @@ export function isScratch(path: string): boolean {
 
 /** True for a path of a node that belongs to its system. Monitors and agents often mount these without `:ro`. */
 export function isOfSystem(path: string): boolean {
+  // `/`, /etc, /var/lib/docker and its `volumes` and `containers` only match themselves: /etc/shop may hold data.
+  // /boot, /etc/ssl and the folders of programs and libraries match with all below them.
   const system =
     /^\/(etc|var\/lib\/docker(\/volumes|\/containers)?)?$|^\/(boot|s?bin|lib|usr\/(s?bin|lib|share)|etc\/ssl)(\/|$)/;
   return TRANSIENT.test(path) || system.test(path) || path.endsWith('.sock');
@@ -82,6 +85,8 @@ export function savesNothing(command: readonly string[]): boolean {
 
 /** True if a command is known to start the server in the image of a database. */
 export function runsServer(command: readonly string[]): boolean {
+  // Matches a server's program or entrypoint, as in `exec mysqld`; only options, as in `-c fsync=off`; a script in
+  // /opt/bitnami; or `postgres` at the start of a shell command, but not as an argument, as in `psql -U postgres`.
   const server =
     /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^-|^\/opt\/bitnami\/|(^|[;&\n] *)postgres\b/;
   return command.length === 0 || server.test(command.join(' '));

@@ -67,6 +67,7 @@ export function placeIn({ Type, Source, Target, VolumeOptions }: ApiMount, path 
 /** Returns the server and folder of a volume on NFS or CIFS, such as `nas/srv/data`. */
 export function shareOf({ Options }: Partial<Pick<ApiVolume, 'Options'>>): string | undefined {
   const { type = '', o = '', device = '' } = Options ?? {};
+  // `device` is `//nas/data` for CIFS, and `nas:/data` or `:/data` for NFS. An `addr=` in `o` overrides its server.
   const [, ofCifs, ofNfs, folder] = /^(?:\/\/([^/]+)|([^/]*):)?(\/.*)$/.exec(device) ?? [];
   if (!/^(nfs|cifs)/.test(type) || folder === undefined) return undefined;
   const server = /(?:^|,)addr=([^,]+)/.exec(o)?.[1] ?? ofCifs ?? ofNfs ?? '';

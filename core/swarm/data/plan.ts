@@ -57,6 +57,7 @@ export function planData({ specs, touched, nodeId }: TaskChanges, inventory: Inv
       return { service, carries: planCarries(service, before.get(Name) ?? service.Spec, next, inventory) };
     });
   const losses = [...touched].flatMap((name) => lossesOf(name, after, ending, inventory));
+  // Only missing data has a `node`. Data that is left behind counts whichever node is concerned.
   const isOnOtherNode = (loss: Loss): boolean => nodeId !== undefined && 'node' in loss && loss.node?.ID !== nodeId;
   return { specs: after, ending, losses: oncePerSource(losses.filter((loss) => !isOnOtherNode(loss))) };
 }

@@ -46,6 +46,7 @@ export function policiesOf({
   volumes,
   mounts = {},
 }: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>): VolumePolicies {
+  // Only a key with a colon names a path of a service. Any other names a path of the project, such as `./uploads`.
   const optOuts = Object.keys(mounts).filter((key) => mounts[key] === 'source' && key.includes(':'));
   return { ...volumes, ...Object.fromEntries(optOuts.map((key) => [`${name}_${dataVolumeKey(key)}`, 'disposable'])) };
 }

@@ -60,11 +60,13 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
     const { cause, fix } = describeLoss(loss, inventory, agreements.environment, keys);
     const keeping = loss.reason === 'mount' ? (attempted?.withoutEdit ?? fix) : fix;
     const { kind, source } = loss.entry;
+    // Otherwise the data is missing from the disks.
+    const isLeftBehind = 'nodes' in loss;
     return {
       cause,
       fix: keeping + optOutHint(loss.entry, inventory.record.stack),
       sources: [source],
-      missingVolume: kind === 'volume' && !('nodes' in loss) ? source : undefined,
+      missingVolume: kind === 'volume' && !isLeftBehind ? source : undefined,
     };
   };
   // A volume that is mounted at another path keeps its files.
@@ -113,7 +115,8 @@ export function newExternalVolumes(external: readonly string[], { services, reco
 
 /** Finds the external volumes that no node has. Docker would create them empty. */
 export function missingVolumes(volumes: readonly string[], { nodes }: Inventory, disks: Disks): DescribedLoss[] {
-  // A program without nodes has no login for the workers.
+  // Nothing is reported if a Ready node wasn't read, as it may have the volumes. That is normal for a program that
+  // declares no nodes, and so has no login for the workers.
   if (nodes.some((node) => isReady(node) && !disks.has(node.ID))) return [];
   const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node));
   const known = [...disks.values()]

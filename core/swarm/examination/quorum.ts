@@ -43,8 +43,10 @@ function countText(working: number, total: number): string {
 }
 
 function isWorkingManager(manager: ExaminedMachine): boolean {
+  // An engine is only asked for its state if its membership is in doubt.
   const state = manager.answers.engine?.swarm?.LocalNodeState ?? 'active';
   const isMember = state === 'active' || state === 'pending';
+  // A final fault is one that no waiting ends, such as a read-only disk.
   return hasWorkingEngine(manager) && isMember && !manager.faults.some(({ isFinal }) => isFinal);
 }
 
@@ -54,6 +56,7 @@ function isWorkingManager(manager: ExaminedMachine): boolean {
  */
 export function mustFormAgain(machines: readonly ExaminedMachine[]): boolean {
   const managers = machines.filter(({ isManager }) => isManager);
+  // `rejoin` is the step for damaged swarm state. `isOutside` means that the machine is in no swarm.
   const intact = managers.filter(({ faults: [first] }) => first?.step !== 'rejoin' && !first?.isOutside);
   return managers.every(({ answers }) => !answers.loginFailure) && intact.length < quorumOf(managers.length);
 }

@@ -45,6 +45,7 @@ export function nextRepair(
  * leader, or to form the swarm because no manager is in one.
  */
 export function needsRun(machines: readonly ExaminedMachine[], hasLeader: boolean): boolean {
+  // True if the machine is in no swarm, or if it works, but the managers don't list it.
   const isOutside = ({ inSwarm, faults }: ExaminedMachine): boolean =>
     faults[0]?.isOutside === true || (inSwarm === 'missing' && faults.length === 0);
   if (machines.some(({ answers }) => answers.engine?.swarm?.LocalNodeState === 'locked')) return true;

@@ -51,6 +51,7 @@ const SHELL_FOLDER = '/.pulumi-swarm';
  */
 export function nodeShell(program: string, libraries: string): WaitingShell {
   const inside = (file: string): string => `${SHELL_FOLDER}/${file.slice(file.lastIndexOf('/') + 1)}`;
+  // The lines of ldd end like `/lib/libc.so.6 (0x7f…)`. The loader has a name such as `ld-linux-x86-64.so.2`.
   const files = [...libraries.matchAll(/(\/\S+) \(0x/g)].map(([, file = '']) => file);
   const loader = files.find((file) => /\/ld[-\d.][^/]*$/.test(file));
   return {
@@ -120,6 +121,7 @@ export function freshSpec(original: ServiceSpec, { name, node, shell, user }: Fr
 /** Returns the service's entrypoint, or else the image's. It gets the user's command as its arguments. */
 export function entrypointOf({ TaskTemplate }: ServiceSpec, ofImage: readonly string[]): string[] {
   const words = TaskTemplate.ContainerSpec?.Command ?? ofImage;
+  // In Docker, `['']` means no entrypoint.
   return words.join('') === '' ? [] : [...words];
 }
 

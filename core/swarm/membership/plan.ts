@@ -43,6 +43,7 @@ export function planJoin(observed: readonly ApiNode[], wanted: WantedNode, local
     (node) => isNamed(node, wanted) && !isAt(node, wanted) && node.Status.State === 'ready',
   );
   if (namesake) return nameTaken(namesake, wanted);
+  // Also removes the nameless entries that interrupted joins have left, as nothing tells whose they are.
   const stale = observed.filter((node) => isNamed(node, wanted) || isAt(node, wanted) || isStaleJoin(node));
   const removal = planStaleRemoval(observed, stale);
   if (!removal.allowed) return removal;

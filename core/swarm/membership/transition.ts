@@ -46,6 +46,7 @@ export function planTransition(
   const currentManagers = observed.filter(isManager);
   const replaced = wanted.filter(({ isReplaced }) => isReplaced);
   const replacedEntries = currentManagers.filter((node) => replaced.some((manager) => isAt(node, manager)));
+  // A reachable entry at such an address counts as the declared manager, which then needs no step.
   const stale = managersOf(replacedEntries).filter(({ reachable }) => !reachable);
   const isManagerAlready = (manager: DeclaredManager): boolean =>
     currentManagers.some((node) => isAt(node, manager) && !stale.some(({ id }) => id === node.ID));

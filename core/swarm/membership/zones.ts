@@ -21,6 +21,7 @@ export interface ZoneMove {
  * @returns undefined for a name without a number
  */
 export function zoneByName(name: string, zones: readonly string[]): string | undefined {
+  // Only the part before the first dot counts: `node12.dc1.example` has the number 12.
   const number = /^[^.]*?(\d+)(\.|$)/.exec(name)?.[1];
   return number === undefined ? undefined : zones[(Number(number) + zones.length - 1) % zones.length];
 }

@@ -62,6 +62,7 @@ export function updateFor(
   // start new tasks anyway, and those then get the settings that fingerprints leave out, such as the log limit.
   const isRestart = forced > forceUpdateOf(running) || isStoppedJob(now);
   return {
+    // A scheduled job keeps the labels in which its timer reports on its runs.
     ...withReportOf(now, wanted),
     TaskTemplate: {
       ...(isSameTask && !isRestart ? now.TaskTemplate : wanted.TaskTemplate),

@@ -142,6 +142,7 @@ function anyDuration(value: unknown): string | undefined {
 }
 
 function cpus(value: unknown): string | undefined {
+  // NanoCPUs are billionths of a CPU, as nanoseconds are of a second.
   return typeof value === 'number' && value > 0 ? String(value / NANOSECONDS_PER_SECOND) : undefined;
 }
 
@@ -228,6 +229,7 @@ function genericResources(value: unknown): Description | undefined {
 /** Describes values that have no key in a compose file, as JSON; empty if there are none. */
 export function describeRest(value: unknown): string {
   const plain = JSON.parse(JSON.stringify({ value }, keepEmpty)) as object;
+  // `canonical` sorts the keys and drops empty values. It returns a list with the result, or with null if none is left.
   const [rest] = JSON.parse(canonical(plain)) as [{ value: unknown } | null];
   return rest === null ? '' : JSON.stringify(rest.value);
 }

@@ -35,6 +35,7 @@ export function releasedFromSpec(
  * @param deployed the fingerprint that the state has, in any of its formats
  */
 export function releasedFromState(deployed: Fingerprint, networkNames: NetworkNames): ReleasedService {
+  // `pinned` is no setting: only the state's fingerprints have it, so that a refresh notices a lost pin.
   const { pinned: _pinned, networks = {}, ...settings } = withComposeKeys(deployed);
   // The state has the network `host` under its id.
   const named = Object.entries(networks).map(([network, aliases]) => [networkNames[network] ?? network, aliases]);
@@ -48,7 +49,8 @@ export function differencesFrom({ print, mayDiffer, networkNames }: ReleasedServ
 }
 
 /**
- * Returns a service's fingerprint without what commands change between its releases, such as pins and temporary stops.
+ * Returns a service's fingerprint without what commands change between its releases: pins, temporary stops, a suspended
+ * schedule, and the old ports that it keeps until the proxies serve its site.
  */
 function printOf(spec: ServiceSpec, networkNames: NetworkNames): Fingerprint {
   const started = resumed(withoutUpdateStop(reattached(spec)));

@@ -30,6 +30,7 @@ const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 
  * @param networkNames the name of each network by its id; a network without a name here keeps its id
  */
 export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): Fingerprint {
+  // With an empty list, `withKeptOwners` removes the `NoCopy` that a deployment sets on some mounts.
   const declared = withKeptOwners(withoutTimeToStart(withoutLogLimit(withoutKeepalive(withoutRuns(spec)))), []);
   // Each described field is taken out of this copy. What remains at the end goes under `other`.
   const undescribed = JSON.parse(JSON.stringify(declared)) as Tree;
@@ -90,6 +91,7 @@ export function isSame(one: Fingerprint, other: Fingerprint): boolean {
 /** Names the settings in which two services differ, such as `image` or `deploy.placement`. */
 export function changedSettings(one: Fingerprint, other: Fingerprint): string[] {
   const settings = diffTrees(one, other, () => false).map(({ keys }) => {
+    // This label repeats the image's name, so its change is no change of the user's labels.
     if (keys.includes(IMAGE_LABEL)) return 'image';
     return keys.slice(0, keys[0] === 'deploy' || keys[0] === 'other' ? 2 : 1).join('.');
   });

@@ -1,4 +1,8 @@
-/** Decides which nodes need an image before tasks stop or start, and what it means if they can't get it. */
+/**
+ * Decides which nodes need an image before tasks stop or start, and what it means if they can't get it.
+ * A `Start` has the `nodes` that may get a service's new tasks, and in `stopsOn` those whose old tasks stop first.
+ * `stopsOn` is empty for a new service, and in the order start-first.
+ */
 import { hasDigest } from '../../compose/image';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { isBuiltOnNodes } from '../../registries';
@@ -39,6 +43,7 @@ const NOT_IN_REGISTRY = /(manifest|name) unknown|not found|does not exist|denied
 
 /** True if a node that doesn't answer has to be labelled as lacking a built image. */
 export function mayHaveMissed(node: ApiNode, image: string, { mayLack }: ImageNeeds): boolean {
+  // The entry of an interrupted join never gets a task.
   if (isStaleJoin(node)) return false;
   return lacksImage(node, image) || mayLack?.get(image)?.includes(node.ID) === true;
 }

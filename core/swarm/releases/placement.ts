@@ -128,6 +128,7 @@ function placeDeployment(
   const labels = labelsOfPlacements(specs, pins);
 
   let nodes = withNodeLabels(swarm.nodes, labels);
+  // Nodes that are no longer declared get none of the newly built images, and don't count as room for tasks.
   for (const image of leaving.images) nodes = withImageMissing(nodes, image, leaving.nodeIds);
   const staying = nodes.filter(({ ID }) => !leaving.nodeIds.includes(ID));
   const shortages = shortagesOf(specs, { services: swarm.services, networkNames: seen.networkNames, nodes: staying });
@@ -191,6 +192,7 @@ function isNewOn(nodes: readonly ApiNode[], volume: string, copies: Copies): boo
 /**
  * Returns one reason for each service that can't run in full, by its name in the compose file. Of several reasons, a
  * wait for its data counts first, then its constraints, then a shortage of nodes.
+ * @param stranded the reasons of the services whose constraints only match nodes that take no tasks
  */
 function reasonsToWait(
   stack: string,
@@ -235,6 +237,7 @@ function placeRestart(wanted: WantedRelease, mayWait: boolean, seen: Seen): Stac
   const { placement, stateful } = holdInPlace(wanted, seen);
   for (const one of stateful) {
     const { service, nodes, volumes } = one;
+    // With `mayWait`, the restart doesn't wait for the new tasks of a service whose node is down or drained.
     if (mayWait && reasonToWait(service.Spec, one) !== undefined) placement.waiting.add(service.Spec.Name);
     if (nodes.length === 0) continue;
     const text = `${service.Spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`;

@@ -73,9 +73,11 @@ export function planRelease(wanted: WantedRelease, seen: ReleaseObservation): De
   }
 
   const starts = startsOf(wanted, seen);
+  // The services that the release removes: its stack's own, and other stacks' whose ports or volumes it gets.
   const leaving = [...(wanted.predecessors ?? []), ...wanted.unwanted];
   const obstacles = obstaclesOf(starts, seen.swarm, leaving, seen.missingPaths);
   if (obstacles.length > 0) return refused(refusalOfObstacles(obstacles, wanted));
+  // A new site would lead to a service that doesn't answer on the site's port.
   if (seen.deadRoute) return refused({ subject, step, outcome, ...seen.deadRoute });
 
   const images = imagesOf(wanted, seen, starts);
@@ -112,6 +114,7 @@ function rulingsOnData(
 ): Ruling[] {
   const { purpose, attempted, agreements } = wanted;
   const rulings = [ruleOnRisks(wanted, touched, data), ruleOnData(data, attempted, agreements)];
+  // `allDisks` is only read if the stack gets a new external volume.
   if (purpose.kind === 'deployment' && allDisks) {
     const added = newExternalVolumes(purpose.externalVolumes, data.inventory);
     rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, agreements));
@@ -165,6 +168,7 @@ function describeAddedMounts({ plan, inventory }: StackData): Notice[] {
 
 /** Refuses a release whose services would use a volume or folder in which a database's set-up was cut short. */
 function ruleOnSetUps({ specs, attempted, environment }: WantedRelease, { plan, inventory }: StackData): Ruling {
+  // The plan's specs have the kept mounts, but they also include the services that this release leaves alone.
   const withMounts = plan.specs.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
   const halfSetUps = findHalfSetUp(withMounts, inventory);
   if (halfSetUps.length === 0) return { notices: [] };

@@ -110,6 +110,7 @@ function forOtherTag(
   const cause = `the backup of ${name} was written by ${former}, but its compose file names ${image}`;
   const isAvailable = failure === undefined && hasDigest(former);
   if (!isDatabase || !isAvailable) return { warning: cause };
+  // Drops the digest only after a tag: `postgres:17@sha256:…` becomes `postgres:17`, and `postgres@sha256:…` stays.
   const formerTag = former.replace(/(?<=:[^/:]+)@.*/, '');
   return { refusal: { cause, fix: `set \`image: ${formerTag}\` for the restore, and upgrade afterwards` } };
 }

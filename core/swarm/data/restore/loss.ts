@@ -64,6 +64,7 @@ export function storedEnvironmentIn(agreements: Agreements, resources: readonly 
   }
   // The volumes that the backup's settings list only count once a stack is deployed, as they don't exist before.
   const listed = stacks.length > 0 ? backups.flatMap(listedInBackup) : [];
+  // Leaves out volumes whose files are elsewhere, as on NFS, and templates, whose names on the nodes are unknown.
   const all = [...new Set([...mounted, ...listed])].filter((name) => !remote.has(name) && !name.includes('{{')).sort();
   // Folders only count if there are no volumes, as a reinstalled system may have files in the same folder.
   const volumes = all.filter((name) => !isFolder(name));

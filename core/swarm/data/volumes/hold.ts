@@ -14,6 +14,7 @@ import { pinLabel, pinOf, withoutReplicaLimit, withPin, withReplicaLimit } from 
 
 /** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned. */
 export function servicesNeedingPins(snapshot: SwarmSnapshot): StatefulService[] {
+  // A service that is scaled to 0 for its update starts no task, and must not be updated while its old tasks stop.
   return statefulServices(snapshot).filter(
     ({ service, nodes }) =>
       mayBeRescheduled(service.Spec) && !isScaledToZeroForUpdate(service.Spec) && nodes.length > 0,

@@ -88,7 +88,10 @@ export function pinConstraints({ TaskTemplate }: ServiceSpec): string[] {
   return (TaskTemplate.Placement?.Constraints ?? []).filter(isPinConstraint);
 }
 
-/** Returns the constraints that the user has declared. */
+/**
+ * Returns the constraints that the user has declared. Leaves out those that this package adds: for a pin, a schedule or
+ * a missing image, and to stop a failed job or a service before its update.
+ */
 export function ownConstraints(spec: ServiceSpec): string[] {
   return otherConstraints(spec).filter(
     (constraint) =>

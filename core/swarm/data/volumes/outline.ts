@@ -172,6 +172,7 @@ function mountOutline({ Type, Source, Target, VolumeOptions }: ApiMount, key: st
 }
 
 function imageOutline(stack: string, reference: string): Pick<ServiceOutline, 'image'> {
+  // Drops the tag and the digest, but not a registry's port: `nas:5000/web:1` becomes `nas:5000/web`.
   const repository = normalImage(reference).replace(/(:[^:/@]*)?(@.*)?$/, '');
   // In a registry, a built image is called <stack>-<service>.
   const isBuilt = isBuiltOnNodes(reference) || repository.includes(`/${stack}-`);

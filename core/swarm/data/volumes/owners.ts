@@ -26,6 +26,7 @@ export function ownerOf(volume: string, workloads: readonly Workload[]): string 
   const writers = workloads.filter(({ spec }) =>
     folderMounts(spec).some(({ Source, ReadOnly }) => Source === volume && !ReadOnly),
   );
+  // Matches `root`, `0` and no user at all, each also with a group, as in `0:1000`.
   const isRoot = (user: string): boolean => /^(root|0|)(:|$)/.test(user);
   const declared = writers
     .map(({ spec }) => spec.TaskTemplate.ContainerSpec?.User ?? '')

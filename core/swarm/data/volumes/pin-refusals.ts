@@ -47,6 +47,7 @@ export function describeContradictions(
     const [home] = nodesThatMayHave(entry, inventory);
     if (!home) continue;
     const [old, next] = [nameOf(home), nameOf(currentNode)];
+    // A move from a node to itself copies nothing, and makes that node's copy the live one.
     const [howToReturn, howToStay] = isFolder(source)
       ? [
           `give it the constraint node.hostname == ${old}`,

@@ -132,6 +132,7 @@ class Planner {
     this.future = [...this.specs, ...snapshot.services.map(({ Spec }) => Spec).filter(stays)];
     this.demands = this.specs.flatMap((spec): Demand[] => {
       const volumes = dataVolumes(spec, this.future);
+      // A global service needs no pin, as each of its tasks stays on its node.
       if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
       const running = snapshot.services.find(({ Spec }) => Spec.Name === spec.Name);
       return [{ spec, volumes, running }];
@@ -259,6 +260,7 @@ class Planner {
    * 4. The nodes with any copy.
    */
   private locate(volume: string, { spec, running }: Demand): Location {
+    // A job's last node doesn't count: the job follows the volume, which may have moved since that run.
     const hasUsedIt = running && mounts(running.Spec, volume) && !isAnyJob(spec);
     const homes = hasUsedIt ? nodesWithDataOf(running, this.snapshot) : [];
     if (homes.length > 0) return { nodes: homes, usedBy: 'itself' };
@@ -317,6 +319,7 @@ class Planner {
   }
 }
 
+/** True if a node meets the user's constraints, even if it is down. The entry of an interrupted join never fits. */
 function fits(node: ApiNode, spec: ServiceSpec): boolean {
   return !isStaleJoin(node) && matchesConstraints(node, ownConstraints(spec));
 }

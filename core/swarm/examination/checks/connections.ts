@@ -87,7 +87,8 @@ function closedFrom(from: Evidence, machines: readonly Evidence[]): ClosedPort[]
   return valuesOf(from.answers, 'closed').flatMap((value) => {
     const [address, port] = value.split(' ');
     const to = machines.find((machine) => machine.address === address);
-    // A failure doesn't count if the target isn't an active member of the swarm, as its engine doesn't listen then.
+    // A failure doesn't count if the target isn't an active member of the swarm, as its engine doesn't listen then. A
+    // target that hasn't told its state counts as active.
     const state = to?.answers.engine?.swarm?.LocalNodeState ?? 'active';
     return to && state === 'active' ? { from, to, port: Number(port) } : [];
   });
