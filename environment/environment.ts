@@ -62,6 +62,8 @@ export class Environment extends pulumi.ComponentResource {
     ];
     super(type, name, {}, { ...options, transformations });
     if (environment) {
+      // `login` is the SSH key that the user's own machines share. For an environment file with such a key, earlier
+      // versions declared the provider under other names. The aliases keep its place in the state.
       const aliases = !isNamed && environment.login ? [...FORMER_PROVIDERS] : [];
       this.ownSwarm = declareEnvironment(environment, this, { namePrefix, aliases });
     }

@@ -31,6 +31,7 @@ interface GuestOutputs {
 export function deployGuestFile(source: OpenedSource, options: ChildOptions): EnvironmentOutputs {
   const valid = source.validate(guestSchema);
   const { target } = valid.written;
+  // Pulumi wants `organization/project/stack`. The file may leave out the organization, as in `infra/staging`.
   const name = target.split('/').length === 3 ? target : `${pulumi.getOrganization()}/${target}`;
   const owner = new pulumi.StackReference(resourceName('target', options), { name }, { parent: options.parent });
   const outputs = deployAsGuest(valid, owner.getOutput('target'), options, target);
@@ -112,6 +113,7 @@ function declareGuest(settings: GuestSettings, target: Target, options: ChildOpt
     settings,
     {
       target: { clusterId, managers, endpoints: machines.map(({ endpoint }) => endpoint), limits, portRules, provider },
+      // Images wait for a host's `engine`. A guest installs no Docker, so they wait for the resource `Guest`.
       hosts: machines.map((machine) => ({ machine, engine: guest })),
       activeNodeIds: Object.fromEntries(active),
       architectures: [...new Set(machines.map(({ architecture }) => architecture))].sort(),

@@ -42,8 +42,9 @@ export function importSource(configuration: string | undefined, what: string): I
 }
 
 function connectionsOf({ nodes, ssh }: EnvironmentFile, what: string): ImportSource['nodes'] {
+  const isPreview = false;
   // Host keys that Pulumi has recorded aren't available during an import.
-  const connections = new Connections({ ...ssh, recordHostKeys: false }, false);
+  const connections = new Connections({ ...ssh, recordHostKeys: false }, isPreview);
   const reached = nodes.map((node, index) => {
     const { connection, jumpHost } = connections.forExisting(node, `nodes[${index}]`);
     return {

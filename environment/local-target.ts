@@ -44,6 +44,7 @@ export class LocalTarget {
       target: { ...targetSettingsOf(environment), name: `the environment ${environment.name}` },
       uniqueName: name,
       nodes: environment.nodes,
+      // Called later, if some host names are outputs. The names that are known already are reserved below.
       reserve: (hostNames) => environment.hostNames.reserve(holder, hostNames),
       check: (_found, hostNames) => ({
         problems: [

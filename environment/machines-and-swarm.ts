@@ -105,6 +105,7 @@ export function declareEnvironment(
     nodes,
     managers: managers.map(({ address }) => address),
     endpoints: deployment.endpoints,
+    // The value of a stopped manager is empty.
     dockerHost: pulumi.all(dockerHosts).apply((all) => all.find(Boolean) ?? ''),
     dockerHosts,
     access: { ...factory.access, ...(unlockKey && { unlockKey }), ...(https && { https }) },

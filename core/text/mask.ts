@@ -43,6 +43,7 @@ function spellingsOf(secret: string): string[] {
 function without(text: string, value: string, names: readonly string[]): string {
   if (!text.includes(value)) return text;
   const namesWithValue = names.filter((name) => name.includes(value));
+  // Searches only so far around the value at `at` that any name found there covers the whole value.
   const isInName = (at: number): boolean =>
     namesWithValue.some((name) =>
       text.slice(Math.max(at + value.length - name.length, 0), at + name.length).includes(name),

@@ -9,7 +9,10 @@
 /** Matches an action, which is Go's word for `{{…}}`, with no further `{{` inside. */
 const ACTION = /\{\{(?!\{)(?:(?!\{\{|\}\}).)*\}\}/gs;
 
-/** Matches the fields that swarm fills in. Source: swarmkit, template/context.go. */
+/**
+ * Matches the fields that swarm fills in, such as `.Service.Name`, but not as the end of a longer path, such as
+ * `.Alert.Service.Name`. Source: swarmkit, template/context.go.
+ */
 const SWARM_FIELD =
   /(?<![\w)])\.(?:Service\.(?:ID|Name|Labels)|Node\.(?:ID|Hostname|Platform)|Task\.(?:ID|Name|Slot))\b/;
 

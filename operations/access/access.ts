@@ -135,7 +135,7 @@ export class Access {
   /**
    * Runs work on a manager. If that manager fails or is demoted meanwhile, the work runs again on another manager, so
    * it must be repeatable. Waits up to `limits.quorumSeconds` for elections and for managers that restart. Callers with
-   * `waitsForElectionsOnly` share one such wait.
+   * `waitsForElectionsOnly` don't wait for managers that are off, and all of them share one wait.
    * @param avoid name of a manager to ask last, because it is about to leave
    */
   async onManager<T>(
@@ -151,6 +151,7 @@ export class Access {
       const cached = hasFailed ? undefined : this.cachedManager(swarm, avoid);
       try {
         const manager = cached ?? (await this.findManager(swarm, context, avoid));
+        // If this process has asked for the swarm's lock, no work runs without it.
         await this.lock.confirm(manager, context);
         return await work(manager);
       } catch (error) {
@@ -309,6 +310,7 @@ async function rejectIfLeaderless(attempts: readonly Promise<LiveManager>[]): Pr
   const errors = attempts.map((): unknown => new Error('no answer yet'));
   const leaderless = attempts.map(async (attempt, index) => {
     errors[index] = await attempt.catch((error: unknown) => error);
+    // A manager without a leader answers with a status of 500 or above.
     if (!isServerError(errors[index])) throw new Error('it has a leader, or is no manager');
   });
   // If no manager reports a missing leader, only the attempts themselves decide.

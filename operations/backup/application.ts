@@ -76,6 +76,7 @@ async function awaitCheck(
       const isNew = last !== undefined && last.Start !== earlierCheckStart;
       if (isNew && last.ExitCode === 0) return { done: undefined };
       if (Date.now() < deadline) return { pending: isNew ? 'its health check fails' : 'its next health check' };
+      // The time is up. If no new check has run by now, that is no failure.
       const cause = failingHealthCheck(container, task)?.cause ?? 'its health check fails';
       return { done: isNew ? await failureOf(service, task, cause, access) : undefined };
     },

@@ -28,6 +28,8 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
     const kindText = kind === 'swarm' ? 'state of the swarm' : kind;
     const notes = [
       item?.usage === 'not in use' && item.usage,
+      // If a volume is removed and created again, its next backup gets the tag `follows`, and the one before that
+      // `kept`.
       tagValues(snapshot, 'follows').length > 0 && 'volume was created again',
       tags.includes('kept') && 'last of the earlier volume',
       chosen.has(id) && 'restore uses this',

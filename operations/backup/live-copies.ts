@@ -91,6 +91,7 @@ export function recreationWarning(
   const option = ({ time }: Snapshot): string => `--before ${formatTime(new Date(time))}`;
   const [chosen, newest] = [history[index], history.at(-1)];
   const earlier = history.slice(0, index).findLast((one) => !isLeftOut(one));
+  // The tag `follows` marks a backup of the new volume. It has `recreated` too if nobody has agreed to the loss.
   if (chosen && earlier && tagValues(chosen, 'follows').length > 0)
     return `this backup was made after the volume was removed and created again; for the earlier data, add ${option(earlier)}`;
   if (!newest || newest === chosen || !history.slice(index + 1).every(isLeftOut)) return undefined;

@@ -43,6 +43,7 @@ export interface BackupWarning extends Cause {
   isAboutVolume?: true;
 }
 
+/** Matches `<item>: warning: <cause>; fix: <fix>`, but not in the cause of a line with `: failed: `. */
 const WARNING = /^((?:(?!: failed: ).)*?): warning: (.*); fix: (.*)\n?/gm;
 
 /** Finds the lines of the form `volume shop_data: warning: <cause>; fix: <fix>`. */

@@ -72,5 +72,6 @@ export async function removeBackupNotes(
   stacks: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
+  // An empty note removes the stack's file.
   await runOnFiles(ssh, 'write_notes', [FOLDER, ...stacks.flatMap((stack) => [stack, ''])], signal, WRITE_SECONDS);
 }

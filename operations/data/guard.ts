@@ -96,6 +96,7 @@ export class DataGuard implements StackData {
     const { record, snapshot: swarm, specs, touched, attempted, logins = {} } = change;
     const reader = new NodeReader(machineOf, context.signal);
     const inventory = await takeInventory(record, swarm, reader);
+    // Work that must go on in any case, such as a shutdown, has no `attempted`, and pulls no image.
     const starting = attempted ? specs.filter(({ Name }) => touched.has(Name)) : [];
     const pulls = await Promise.all(
       starting.map((spec) => readNextImage(spec, inventory, { reader, swarm, logins }, context)),
@@ -276,6 +277,7 @@ export class DataGuard implements StackData {
       touched: new Map<string, number>(),
       before,
       limitSeconds: DEFAULT_CONVERGE_SECONDS,
+      // The new tasks only have to start, not to keep running for the monitoring period.
       lasting: false,
     };
     await waitForServices({ ...wait, stack: stackOf(Spec) }, onManager, this.context);
@@ -327,6 +329,7 @@ async function secureAll(guards: readonly DataGuard[], attempted: AttemptedChang
     // The check has passed, so the user has agreed to any loss in the plan.
     const hasAgreedLoss = attempted !== undefined && guard.plan.losses.length > 0;
     if (hasAgreedLoss) {
+      // The services will start on new, empty volumes, which need their owners and subfolders.
       for (const service of guard.inventory.services)
         await guard.prepare(service.Spec.Name, homesOf(service, guard.inventory));
     }

@@ -80,7 +80,9 @@ export async function readNextPlaces(
 function keepsItsPlaces(running: ServiceSpec, spec: ServiceSpec, { policies }: DataRecord): boolean {
   const old = mountedData({ spec: running }, policies);
   const isFolder = ({ kind, device }: Place): boolean => kind === 'folder' || device !== undefined;
-  // Another node may mount the folder from this one, or have the copy that a new constraint leads to.
+  // A service has "node storage" once a release has found its folder on the node's own disk, and has pinned it there.
+  // Without that, the folder may be a share that other nodes mount too. A new constraint may lead to another node's
+  // copy.
   const mayChangeNode =
     nodeStorageOf(running).length === 0 || ownConstraints(running).join() !== ownConstraints(spec).join();
   return mountedData({ spec }, policies).every(

@@ -42,6 +42,7 @@ export async function giveVolumesToUser(
   const nodes = candidates.filter((node) => takesTasks(node) && matchesConstraints(node, ownConstraints(spec)));
   for (const mount of folderMounts(withoutKeptMounts(spec))) {
     const place = placeIn(mount);
+    // A volume with a driver or options of its own, as for NFS, is left alone.
     if (!place || mount.VolumeOptions?.DriverConfig) continue;
     // Of the services that share a volume, only one that runs as its rightful owner sets it.
     if (ownerOf(place.source, workloads) !== user) continue;
@@ -49,6 +50,7 @@ export async function giveVolumesToUser(
     const contentOn = ({ ID }: ApiNode): string => contentOf(place, reader.disks.get(ID));
     // If a node has files already, the service will start there, and needs no new volume elsewhere.
     if (!given.has(place.source) && nodes.some((node) => contentOn(node) === 'files')) continue;
+    // If this run or an earlier one has set the owner already, only the nodes that lack the volume still need it.
     const contentsNeedingOwner = given.has(place.source) ? ['missing'] : ['missing', 'empty'];
     for (const node of nodes.filter((one) => contentsNeedingOwner.includes(contentOn(one)))) {
       const machine = await reader.connect(node);

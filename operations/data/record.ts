@@ -157,6 +157,7 @@ async function writeMarkers(entries: readonly DataEntry[], inventory: Inventory,
     const markers = [...new Set(unmarked.flatMap((entry) => markersOf(entry, disk)))];
     if (markers.length === 0) return;
     await runOnFiles((await reader.connect(node)).ssh, 'mark', markers, reader.signal);
+    // Notes the new markers, so that the disk needn't be read again. `other` is the content of a path that is a file.
     for (const marker of markers) disk?.paths.set(marker, { content: 'other' });
   });
   await Promise.all(marking);

@@ -73,7 +73,8 @@ export async function pin(
 
 /**
  * Removes the temporary pin and the temporary limit of replicas from the selected services that run on their nodes
- * again. A service that doesn't run yet stays pinned, which loses nothing.
+ * again. That limit has kept a drained replica from starting on another replica's copy. A service that doesn't run yet
+ * stays pinned, which loses nothing.
  * @param waitSeconds time for services to start. Default: none
  * @param awaited ids of services that keep their pin, but are waited for too. Default: none
  */
@@ -104,6 +105,7 @@ export async function removeTemporaryPins(
       withoutReplicaLimit(hasTemporaryPin(spec) ? withoutPin(spec) : spec),
     );
   }
+  // With an empty list of nodes, the labels of these pins are removed from all nodes.
   const free = running
     .filter(({ service }) => hasTemporaryPin(service.Spec))
     .map((stateful) => ({ ...stateful, nodes: [] }));

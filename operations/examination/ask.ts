@@ -57,7 +57,8 @@ export async function askFirst(
 /**
  * The second round: runs follow-up scripts, and adds their lines to the first answers. An answer that comes too late is
  * left out, as it only adds detail to a known fault.
- * @param isInDoubt true to ask the engine for its membership, which takes a second on a small board
+ * @param isInDoubt true if the managers or gossip don't confirm that the node is a member. Only then is the engine
+ * asked for its membership, as that takes a second on a small board
  */
 export async function askAgain(
   ssh: SshConnection,

@@ -97,6 +97,7 @@ async function removeFromSwarm({ stacks }: Leftovers, { onManager }: DataAccess,
       const { left, held, mayWaitForNode } = await onManager((manager) => removeNetworks(manager, stack, context));
       // Doesn't wait for a node that is down. The guest's record stays then, so a later removal finishes the work.
       if (left.length > 0 && !mayWaitForNode) return { pending: left.join(', ') };
+      // These networks stay, as services outside of the stack use them.
       for (const one of held) context.warn(describeNetworkInUse(one));
       return { done: true };
     });

@@ -118,6 +118,7 @@ export function areAllGood(answers: Answers): boolean {
   if (paused.length + filterProblems.length + siteErrors.length > 0) return false;
   return (
     nodes.every(({ problem }) => problem === undefined) &&
+    // `isUnused`: the port is closed to other machines, and has never answered, so it needn't answer now.
     reachability.every(({ state, isUnused }) => state === 'ok' || isUnused) &&
     backups.every(({ state }) => state !== 'unknown') &&
     certificates.every(({ state }) => state === 'valid') &&

@@ -138,6 +138,7 @@ export function declaredServices(
       name,
       stack,
       replicas: deploy.replicas,
+      // After a failure, the service may never have got these ports, so a missing one is no change by hand.
       ports: hasFailed ? undefined : ports,
       released: released.get(name),
       excusedTasks,

@@ -79,6 +79,7 @@ export function deploymentFindings(
       return { severity: 'intended', code: 'rolled-back', cause };
     }
     const good = release === undefined ? '' : `; the last good deployment is ${name}`;
+    // `left-running`: the release has left tasks running that may still be busy with their data.
     const stackFix = code === 'left-running' ? `if it only needs time, change nothing, and run: ${up}` : fix;
     const failed = problem('deployment-failed', `its last deployment has failed${good}`, stackFix, [error ?? NO_CAUSE]);
     return { ...failed, subject: `stack ${stack}` };

@@ -95,6 +95,7 @@ export function findingsOfGuest(
   const fix = `the nodes belong to ${owner}: run \`status\` in that project`;
   const known = findings.filter(({ code }) => !OWNER_SETTINGS.includes(code));
   return known.map((finding) => {
+    // A node was down, and has missed a change. Its fix stays, as the guest's own next `up` makes up for it.
     if (finding.code === 'change-pending') return { ...finding, severity: 'warning' };
     // Only the owner knows whether a drain is declared, and may end it.
     const isPaused = services.some(({ name, drainedNodes }) => name === finding.subject && drainedNodes);

@@ -78,7 +78,8 @@ function rowOf(machine: ExaminedMachine): MachineRow {
  */
 function findingOf({ name, answers, faults: [fault, ...others] }: ExaminedMachine, isFormedAgain: boolean): Finding[] {
   if (!fault) return [];
-  // Forming the swarm again also makes this node join, so the node needs no fix of its own.
+  // A node that has to rejoin, or is in no swarm (`isOutside`), needs no fix of its own: forming the swarm again makes
+  // it join.
   const isCovered = isFormedAgain && (fault.step === 'rejoin' || fault.isOutside);
   return [
     {

@@ -37,6 +37,7 @@ function withMachine(node: NodeHealth, machine: ExaminedMachine): NodeHealth {
     ...(fault.step && { step: fault.step }),
     ...(otherFaults.length > 0 && { details: otherFaults.map(({ cause }) => `also: ${cause}`) }),
     ...(fault.isOutside && { isMissing: true }),
+    // With a mild fault, such as a wrong clock, the node may still work, so it isn't blamed for other failures.
     ...(machine.faults.some(({ isMild }) => !isMild) && { isBroken: true }),
   };
 }

@@ -23,6 +23,7 @@ const SHOWN_CHARACTERS = 400;
 
 /** Returns the step that a line begins, such as `[2/5] RUN make`; undefined for other lines. */
 export function stepIn(line: string): string | undefined {
+  // Matches `#7 [2/5] RUN make`, `#9 exporting to image` and `Step 2/5 : RUN make`, and drops BuildKit's `#7`.
   return /^(?:#\d+ (?=\[[^\]]*\d+\/\d+\] |exporting to image)|(?=Step \d))(.*)/.exec(line)?.[1];
 }
 
@@ -64,6 +65,7 @@ export function explainBuildFailure(
 function fixFor(error: string, details: readonly string[], { machine, file }: FailedBuild): string {
   if ([error, ...details].some((line) => DISK_FULL.test(line)))
     return `make room on ${machine}, lower build.cacheGigabytes, or choose another node under build.platforms`;
+  // The first detail is the instruction itself, whose words prove nothing.
   if ([error, ...details.slice(1)].some((line) => OUT_OF_MEMORY.test(line)))
     return `the build has probably run out of memory: give ${machine} more memory or a swap file, let the step run fewer processes at once, or choose another node under build.platforms`;
   if (/unknown (instruction|flag)/i.test(error))
@@ -71,7 +73,13 @@ function fixFor(error: string, details: readonly string[], { machine, file }: Fa
   return `correct ${file} or its files`;
 }
 
-/** The first line of a step that only gets an image. */
+/**
+ * Matches the first line of a step that only gets an image, and captures the image, unless its name has a variable:
+ * - `[internal] load metadata for docker.io/library/node:22`
+ * - `resolve image config for docker-image://docker.io/docker/dockerfile:1`
+ * - `[build 1/3] FROM docker.io/library/node:22`
+ * - `Step 1/2 : FROM --platform=linux/amd64 node:22 AS build`
+ */
 const PULLING =
   /^(?:(?:\[[^\]]*\] )?(?:load metadata for|resolve image config for|FROM)|Step \S+ : FROM) (?:--\S+ )*(?:docker-image:\/\/)?([^\s$]+?)(?::?$|\s)/;
 

@@ -44,6 +44,8 @@ export function releaseBefore(
   const runsOtherImage = (spec: ServiceSpec): boolean =>
     !mayHaveStayed(spec, history) &&
     services.some(({ Spec }) => Spec.Name === spec.Name && !isJob(Spec.Mode) && imageOf(Spec) !== imageOf(spec));
+  // A failure no longer counts after a rollback, although the state still has it. So a second rollback goes further
+  // back.
   if (hasFailed && history.rolledBackTo === undefined) return current;
   if (current?.services.some(runsOtherImage)) return current;
   return history.releases.find(({ number }) => number === current?.previous);
@@ -166,8 +168,11 @@ function specToReturnTo(
   let spec = released;
   // Keeps today's log limit, as the engines' defaults may have changed since the release.
   if (now && !hasOwnLogging(now)) spec = withLogLimitOf(now, spec);
+  // Drops the "marks": the pin, mounts and labels that the release has added for the service's data. Those that still
+  // apply are added again below.
+  const unmarked = withoutMarks(spec);
   // Looks the ids up again, as an external config or secret may have been created again under the same name.
-  spec = withFileIds(withoutMarks(spec), stack);
+  spec = withFileIds(unmarked, stack);
   spec = withPorts(spec, (port) => isOpen(released, port));
   if (!now) {
     spec = withKeptMounts(spec, keptMounts(released));
@@ -240,6 +245,7 @@ function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
  * firewall rule that kept it private may be gone.
  */
 function openPorts(specs: readonly ServiceSpec[]): (spec: ServiceSpec, port: ApiPort) => boolean {
+  // A port without a fixed number is known by the name of its service.
   const keyOf = ({ Name }: ServiceSpec, { PublishedPort, Protocol, PublishMode = 'ingress' }: ApiPort): string =>
     `${PublishedPort ?? Name}/${Protocol} ${PublishMode}`;
   const open = new Set(specs.flatMap((spec) => (spec.EndpointSpec?.Ports ?? []).map((port) => keyOf(spec, port))));
@@ -292,6 +298,7 @@ function exposedPorts(
     const hasTarget = ({ target, protocol }: ServicePort): boolean =>
       target === port.target && protocol === port.protocol;
     if (!isOpenToAll(ports.find(hasNumber) ?? port, rules)) return false;
+    // Never empty, as `spec` only publishes ports of the container that the release has published too.
     const earlierPorts = inRelease.filter(hasTarget);
     const { privatePorts } = release;
     if (privatePorts) return earlierPorts.every((earlier) => privatePorts.includes(portName(earlier)));

@@ -96,6 +96,7 @@ function portFault(
   if (!port) return undefined;
   const isInMesh = meshAddress !== undefined && all.every(({ mode }) => mode !== 'host');
   // Behind the routing mesh, only a listener on all addresses, or on the task's address in the mesh, gets connections.
+  // A listener on all addresses has no `address`, so the default lets it pass.
   const reachable = listeners.filter(({ address = meshAddress }) => !isInMesh || address === meshAddress);
   if (unusedPort({ ...port, all }, reachable)?.state !== 'broken') return undefined;
   // If there is no cause once all listeners count, the server listens on the right port, but on the wrong address.

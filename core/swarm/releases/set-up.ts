@@ -23,6 +23,7 @@ export function findNewDatabases(specs: readonly ServiceSpec[], inventory: Inven
   for (const spec of specs) {
     const folders = databaseFolders(spec, inventory);
     if (folders.length === 0 || !folders.every(mayBeEmpty)) continue;
+    // Finds the empty mounts around the folders, such as the volume that has the database in its subfolder `pgdata`.
     const enclosing = writtenPlaces([spec], inventory).filter(
       (place) => mayBeEmpty(place) && folders.some((folder) => isWithinPlace(folder, place)),
     );
@@ -45,6 +46,7 @@ export function databaseFolders(spec: ServiceSpec, inventory: Inventory): Place[
   const command = declared.length > 0 ? declared : (workload.image?.command ?? []);
   if (isAnyJob(spec) || !runsServer(command)) return [];
   const mounted = mountedData(workload, inventory.record.policies);
+  // `isOfImage`: the image keeps its data at that path, as by a `VOLUME`. Other mounts, as for dumps, don't count.
   return mounted.filter(({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path));
 }
 

@@ -38,13 +38,14 @@ export interface Obstacle extends Cause {
 /**
  * Works out on which nodes a service may start tasks, and on which its old tasks stop first. Returns a list with one
  * entry, or an empty list for a service without replicas, and for one whose nodes take no tasks.
- * @param staysWithData true if the service is pinned or held where it has run
+ * @param staysWithData true if the service has data that keeps it on the nodes where it has run
  */
 export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: boolean): Start[] {
   const running = serviceNamed(spec.Name, swarm);
   const fitting = fittingNodes(spec, swarm.nodes);
   const homes =
     running && staysWithData ? nodesWithDataOf(running, swarm).filter((node) => fitting.includes(node)) : [];
+  // Any fitting node may get a task if the service has no homes, or too few for replicas that must be spread.
   const nodes = (homes.length >= nodesNeeded(spec) ? homes : fitting).filter(takesTasks);
   if (nodes.length === 0 || spec.Mode.Replicated?.Replicas === 0) return [];
   if (!running || isAnyJob(spec)) return [{ spec, nodes, stopsOn: [] }];
@@ -188,7 +189,8 @@ function missingPaths(
   paths: readonly string[],
   lacks: (node: ApiNode, path: string) => boolean,
 ): Obstacle[] {
-  // A service that will be pinned to its folders or other node storage doesn't need the path on every node.
+  // A service with "node storage", such as a folder on one node's own disk, is pinned to that node. So it doesn't need
+  // the path on every node.
   const needsAll = isGlobal(spec.Mode) || (stopsOn.length > 0 && nodeStorageOf(spec).length === 0);
   return paths.flatMap((path) => {
     const lacking = nodes.filter((node) => lacks(node, path));

@@ -27,6 +27,7 @@ export function touchedBy(
   { swarm, networkNames }: Pick<ReleaseObservation, 'swarm' | 'networkNames'>,
   recorded: readonly string[],
 ): Set<string> {
+  // A rollback or a restart only lists the services that it changes.
   if (purpose.kind !== 'deployment') return new Set([...specs.map(({ Name }) => Name), ...unwanted]);
   const isTouched = (spec: ServiceSpec): boolean => {
     const running = serviceNamed(spec.Name, swarm);
@@ -50,6 +51,7 @@ function touchesTasks(
   if (!isUp) {
     // A service without a running task always counts, but a job only if it changes, as it then runs again.
     if (!isAnyJob(spec)) return true;
+    // `spec` doesn't have the pin and mounts for the job's data yet, so the running job is compared without them too.
     return changeOf({ ...running, Spec: withoutMarks(running.Spec) }, spec, networkNames) !== 'keep';
   }
   const isScaled = running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas;

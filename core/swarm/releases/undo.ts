@@ -85,6 +85,8 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
   const discarded = removable.filter(({ ID, Spec }) => {
     // A new service is always removed if a returning one needs its name, port or volume.
     if (returning.some((old) => excludes(Spec, old))) return true;
+    // After a stack's first deployment, all services stay, as there is no version to return to. After any other, the
+    // failed service stays for its logs, and jobs stay too.
     if (!hasEarlierVersion || failed.has(ID) || isJob(Spec.Mode)) return false;
     // It stays if it has replaced a service that doesn't come back, as the stack would be left with neither.
     return !removed.some((old) => excludes(Spec, old));

@@ -93,6 +93,7 @@ export function stillUnfinished(
   if (!stored || wasDeployedSince(stored.time)) return undefined;
   const repaired = [...new Set(stored.steps.flatMap(({ time }) => time ?? []))].filter(wasDeployedSince);
   const steps = stored.steps.filter(({ time = '' }) => !repaired.includes(time));
+  // A record that never had steps stays, as it stands for an interrupted deployment.
   return steps.length === 0 && repaired.length > 0 ? undefined : { ...stored, steps };
 }
 

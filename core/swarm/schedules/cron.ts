@@ -42,6 +42,7 @@ const NICKNAMES = new Map([
 
 const DAYS_IN_MONTH = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
+/** Matches `*`, `5`, `1-5` or `mon-fri`, each with an optional step such as `/2`. Captures first, last and step. */
 const ITEM = /^(?:\*|(\w{1,9})(?:-(\w{1,9}))?)(?:\/(\d{1,9}))?$/;
 
 /** Returns the times of an expression such as `15 4 * * 1-5`, or what is wrong with it. */

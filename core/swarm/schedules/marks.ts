@@ -92,6 +92,7 @@ export function withSchedule(job: ServiceSpec, schedule: string, timeZone = DEFA
   if ('problem' in times) throw new Error(`the schedule of ${job.Name}: ${times.problem}`);
   const { RestartPolicy: declared, Placement } = job.TaskTemplate;
   const replicas = job.Mode.ReplicatedJob?.TotalCompletions;
+  // Without a restart policy, a task isn't retried. `any` becomes `on-failure`, or swarm would restart a completed run.
   const Condition = declared === undefined || declared.Condition === 'none' ? 'none' : 'on-failure';
   return {
     ...job,

@@ -124,6 +124,7 @@ function obstaclesOf(
     // A change of the label with the image's name is harmless, except for a job, which every update runs again.
     const paths = changes
       .filter(({ keys }) => isJob(Mode) || keys.at(-1) !== IMAGE_LABEL)
+      // Settings that have no key in a compose file are under `other`, by their names in the Engine API.
       .map(({ keys }) => (keys[0] === 'other' ? keys.slice(1) : keys).join('.'));
     return paths.length === 0 ? [] : [`${Name} has settings that a compose file cannot express: ${paths.join(', ')}`];
   });

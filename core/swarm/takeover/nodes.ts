@@ -55,6 +55,7 @@ export function addressHarms(
   if (advertised === '' || advertised === canonicalAddress(chosen)) return [];
   const isBehindNat = own?.includes(advertised) === false;
   const breaksEncryption = isBehindNat && encrypts;
+  // The managers may list the node under the chosen address although it advertises another one, as behind NAT.
   if (isAt(node, { address: chosen }) && !breaksEncryption) return [];
   const entry = `node ${name}`;
   const effect = `use the address ${chosen}, although the node advertises ${advertised}`;
@@ -123,6 +124,7 @@ function keepMatching({ Spec }: ApiNode, constraint: string): string[] {
 /** Returns the node as it would be after the run. */
 function afterRun(node: ApiNode, declared: NodeToTakeOver, engineLabels?: Record<string, string>): ApiNode {
   const { name, role, labels = {}, otherLabels = 'remove', availability } = declared;
+  // An entry lacks `availability` if its labels aren't known yet. All its labels then count as kept.
   const labelsAfter = targetLabels(userLabels(node.Spec.Labels), labels, [], availability ? otherLabels : 'keep');
   const Engine = { ...node.Description.Engine, ...(engineLabels && { Labels: engineLabels }) };
   return {
@@ -131,6 +133,7 @@ function afterRun(node: ApiNode, declared: NodeToTakeOver, engineLabels?: Record
     Spec: {
       Role: role,
       Availability: availability ?? node.Spec.Availability,
+      // The labels that say which volumes a node has, and which images it lacks, outlast every run.
       Labels: { ...labelsAfter, ...contentLabels(node.Spec.Labels) },
     },
   };

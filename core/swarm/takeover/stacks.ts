@@ -125,12 +125,14 @@ function isHarmful(change: Change, { ID }: ApiService, wanted: ServiceSpec, { ta
   const { keys, kind } = change;
   // Such as `deploy`, `placement`, `constraints`.
   const [, setting, detail] = keys;
+  // `moves`: a change of the placement or platform. `inPlace`: one that replaces no task, as of replicas or labels.
   const effect = effectOf({ keys: ['services', '', ...keys], kind });
   if (effect === 'moves' && detail === 'constraints') {
     const used = new Set(tasks.filter((task) => task.ServiceID === ID && isWanted(task)).map(({ NodeID }) => NodeID));
     const constraints = wanted.TaskTemplate.Placement?.Constraints ?? [];
     return nodes.some((node) => used.has(node.ID) && !matchesConstraints(node, constraints));
   }
+  // A new or changed limit, such as `max_replicas_per_node`, counts as harmful. A removed one doesn't.
   if (effect === 'moves') return detail !== 'preferences' && kind !== 'delete';
   if (effect !== 'inPlace') return true;
   if (setting === 'replicas') return Number(change.new) < Number(change.old);
@@ -145,6 +147,7 @@ function withSameImage(wanted: ServiceSpec, now: ServiceSpec, isUnbuilt: boolean
   const { ContainerSpec: container, Placement } = wanted.TaskTemplate;
   const image = now.TaskTemplate.ContainerSpec?.Image ?? '';
   if (!container) return wanted;
+  // Drops the tag and the digest: `:1@sha256:…` of `web:1@sha256:…`, but not the port of `registry:5000/web`.
   const repository = (reference: string): string => normalImage(reference).replace(/(:[^/@]*)?(@.*)?$/, '');
   const isSame = isUnbuilt ? repository(image) === repository(container.Image) : hasName(image, container.Image);
   const label = now.Labels?.[IMAGE_LABEL];
@@ -204,6 +207,7 @@ function keepLines(service: string, { keys, old }: Change, stack: StackToTakeOve
     return [`services.${service}.volumes: the ${old.replace(/ ?\{.*/, '')} at ${second}, with its options`];
   }
   if (!SHOWN.test(path) || isRecord(old)) return [`${location} as in: docker service inspect ${now.Name}`];
+  // A fingerprint has a port as `8080:80/tcp ingress`. A compose file leaves out that default mode.
   const value = typeof old === 'string' ? old : JSON.stringify(old).replaceAll(' ingress"', '"');
   return [`${location}: ${first === 'image' ? value.replace(/@.*/, '') : value}`];
 }

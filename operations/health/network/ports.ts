@@ -111,6 +111,7 @@ function reachText({ port, service }: PortStatus, tried: readonly PortReach[]): 
 }
 
 function resultOf({ state, warning, isUnused }: PortReach): string {
+  // An unused port is closed to other machines, and has never answered, so it needs no listener.
   if (isUnused) return 'unused';
   return state === 'broken' || warning !== undefined ? 'no' : state;
 }
@@ -167,6 +168,7 @@ export function filterFindings(environment: string, problems: readonly FilterPro
 /** Returns each cause once, with all ports and nodes that have it. Leaves out the ports that can never be tried. */
 export function reachabilityFindings(results: readonly PortReach[]): Finding[] {
   const failed = results.filter(({ state, cause }) => state !== 'ok' && cause !== undefined);
+  // A port has a warning if nothing listens there, but the service may work on another of its ports.
   const unused = results.filter(({ warning }) => warning !== undefined);
   const causes = [...grouped(failed, ({ cause, fix }) => `${cause} ${fix}`).values()].map((all): Finding => {
     const { state, cause, fix, node: first } = all[0];

@@ -110,6 +110,8 @@ export async function readReachability(
     });
     // A port that works on the node itself, but not from the neighbour, may be blocked by a filter.
     const blockedFromOutside = unreached.filter((port) => verdicts.get(port)?.state === 'ok');
+    // `needsNeighbour`: the tasks answer, but the node can't connect to itself, perhaps only because of a firewall for
+    // outgoing traffic. If the neighbour fails too, the port is broken.
     for (const port of unreached)
       if (verdicts.get(port)?.needsNeighbour) verdicts.set(port, closedToAll(access.environment));
     const filtered = await judgeFilter(plan, blockedFromOutside, access).catch((error: unknown) =>
@@ -150,8 +152,10 @@ async function judgeFromNode(plan: ReachabilityPlan, quick: ResultLookup, probin
     const cutOff = plan.direct
       .filter((probe) => probe.port === port && quick(taskTarget(port, probe.task)) === 'silent')
       .map(({ task }) => task);
+    // With the time 0, any earlier reading of the sockets will do.
     const seen = result === 'refused' ? await Promise.all(tasks.map((task) => probing.listenersOf(task, 0))) : [];
     const [unused] = seen.flatMap((listeners) => (listeners && unusedPort(port, listeners)) ?? []);
+    // An optional port is closed to other machines, and has never answered, like a debugger's. It needs no listener.
     if (unused && port.isOptional) decided.push([port, { state: 'unknown', isUnused: true }]);
     else if (unused) decided.push([port, unused]);
     else if (result === 'ok' && cutOff.length === 0) decided.push([port, { state: 'ok' }]);
@@ -243,6 +247,7 @@ async function startCounting(
   };
   // In this order, a packet that passes between two readings never counts as translated without having entered.
   const counters = [...new Set([...entered.values()].flat()), ...ports.map(translated)];
+  // `nftables` is no counter: it is 1 if Docker has its rules there instead of in iptables.
   const before = await read(['nftables', ...counters]);
   return async () => {
     const after = await read([...counters].reverse());

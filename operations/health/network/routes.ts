@@ -34,6 +34,7 @@ export interface RouteHealth {
   state: 'ok' | 'broken' | 'stopped' | 'unknown';
   cause?: string;
   fix?: string;
+  /** True if the service listens on no port or doesn't answer, which is normal while a server starts. */
   mayBeStarting?: true;
   /** Name of the node of the task that the proxy doesn't reach. */
   taskNodes?: string[];

@@ -37,6 +37,7 @@ export class CrashWatch {
     const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
     const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, slots }) => {
       const counted = [...slots].map(([slot, ofSlot]) => [slot, withoutOldCrashes(ofSlot, earlierCrashes)] as const);
+      // After an `excused` crash, the new task is only watched for the shortest time.
       const circumstances = { tasks: snapshot.tasks, runningSince, excused: earlierCrashes };
       return [name, judgeCrashes(new Map(counted), now, circumstances)] as const;
     });

@@ -84,8 +84,8 @@ export function dataFindings(agreements: Agreements, inventory: Inventory): Find
 }
 
 /**
- * Reports the recorded data that the disks no longer have. That is only a warning if the data is simply missing, and
- * the service is a job or has 0 replicas.
+ * Reports the recorded data that the disks no longer have. That is only a warning if the service is a job or has 0
+ * replicas, and the volume is simply missing, not replaced by another one or emptied.
  */
 function lostData(
   service: ApiService,
@@ -126,6 +126,7 @@ function dataAtRisk(service: ApiService, inventory: Inventory, restart: string):
   return unnamedData(service, inventory).map((entry) => {
     const { service: name, path, source, nodes } = entry;
     const place = `${placeText(entry)} on ${nodes.map((node) => node.name).join(', ')}`;
+    // `source` is empty if the volume's name is unknown, as when its node doesn't answer.
     const runsWithoutIt = source !== '' && mounted.length > 0 && !mounted.some((volume) => volume.source === source);
     if (runsWithoutIt) {
       const cause = `has started again without its data at ${path}, which is still in ${place}`;
@@ -150,8 +151,8 @@ function dataAtRisk(service: ApiService, inventory: Inventory, restart: string):
 
 /**
  * Reports the unnamed volumes that count neither as data nor as disposable, as with several replicas. It is a warning
- * if the service has written files there, and advice if the volume is empty and its use is `unclear`. A volume with
- * only the files of its image isn't reported, as those are most likely code.
+ * if the service has written files there, and advice if the volume is empty and several replicas would have to share
+ * it (`unclear`). A volume with only the files of its image isn't reported, as those are most likely code.
  */
 function unclearPaths(service: ApiService, inventory: Inventory): ServiceFinding[] {
   const { Spec } = service;

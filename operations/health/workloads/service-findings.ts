@@ -59,6 +59,7 @@ function problemOf(environment: Environment, service: ServiceHealth, nodes: read
   return {
     severity: 'problem',
     code: codeOf(service),
+    // A problem that names its service can fail a command. The user's own drain shouldn't.
     ...(state !== 'drained' && { services: [name] }),
     subject: name,
     cause,

@@ -17,9 +17,7 @@ const LONGEST_TRIAL_MS = 120_000;
  */
 const WARM_UP_MS = 30_000;
 
-/**
- * `place` names a slot, such as `replica 2`. `crash` is its last crashed task, and `count` the number of its crashes.
- */
+/** `slot` is a name such as `replica 2`. `crash` is its last crashed task, and `count` the number of its crashes. */
 export type CrashVerdict =
   | { kind: 'none' }
   /** The successor has to run for `seconds` more. The countdown begins when it is running. */
@@ -43,6 +41,7 @@ export interface Circumstances {
 export function isCrash(task: ApiTask): boolean {
   const { State, Err = '' } = task.Status;
   if (State !== 'failed' || task.JobIteration || endedWithItsNode(task)) return false;
+  // Any other error of a task with a container counts too, unless Docker couldn't start or find that container.
   return Err.includes('non-zero exit') || (hasContainer(task) && !/starting container|No such container/.test(Err));
 }
 
