@@ -113,7 +113,10 @@ export function isSwarmUnreachable(error: unknown): boolean {
   return error instanceof NoManager && error.code === 'unreachable';
 }
 
-/** Returns true if waiting may help. */
+/**
+ * Returns true if waiting may help.
+ * @param waitsForElectionsOnly true to wait only while a manager answers, and not for managers that are all off
+ */
 export function mayComeBack(error: unknown, waitsForElectionsOnly = false): boolean {
   if (!(error instanceof NoManager)) return isManagerLost(error);
   return error.mayComeBack && (error.mayBeElection || !waitsForElectionsOnly);

@@ -166,6 +166,7 @@ function withOutageHandling(resource: AnyResource, run: Run, power: PowerCheck):
   const recordingFailure = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
     work.catch((error: unknown) => {
       run.failures.isRunEnding = true;
+      // With `wait-abandoned`, the resource hasn't failed itself: it has only stopped waiting, as another one has.
       const isRequired = (resource.isRequiredByOthers?.(inputs) ?? true) && !hasCode(error, 'wait-abandoned');
       if (typeof inputs.name === 'string' && isRequired) run.failures.record('machine', inputs.name, messageOf(error));
       throw error;
@@ -176,6 +177,8 @@ function withOutageHandling(resource: AnyResource, run: Run, power: PowerCheck):
     read: async (old, context) => {
       const managers = managersOf(old);
       if (run.downNodes.managers.length === 0) run.downNodes.managers = managers;
+      // The two shortcuts below are for machines that are expected back. If the run deletes the machines, or the user
+      // has declared managers lost, the resource's own `read` is always called.
       const isGivenUp = areMachinesDeleted(context.urn) || context.agreements.has('SWARM_ALLOW_QUORUM_LOSS');
       const hasOutputs = Object.keys(old.outputs).length > 0;
       const mayUseLastState = managers.length > 0 && hasOutputs && !isGivenUp;

@@ -162,8 +162,8 @@ export class ImageSupply {
       return buildKit;
     };
     const name = `${wanted.image} on ${ssh.machine}`;
-    // A build that has failed in this run isn't repeated. A later pass of the run would try it again, for the nodes
-    // whose resources hadn't begun.
+    // A build that has failed in this run isn't repeated. After a failure, `up` starts Pulumi again for the remaining
+    // resources, and the other nodes that need this image would otherwise build it once more.
     if (this.failures.names('build').includes(name))
       throw new StepError({ subject: ssh.machine, step: buildStep(wanted), code: 'repeated', cause: SEE_OTHER_NODE });
     const build = (): Promise<void> =>

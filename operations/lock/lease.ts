@@ -61,6 +61,7 @@ export async function takeLease(api: EngineApi, content: LockContent, context: L
     }
     const lock = await readLock(api, signal);
     if (!lock) continue;
+    // With the same token, this process has created the lock itself, and only the manager's answer was lost.
     if (lock.holder.run === content.holder.run)
       return { configId: lock.config.ID, isBorrowed: lock.token !== content.token, renewedAt: 0 };
     if (mayWaitFor(lock, content) && Date.now() < deadline) {

@@ -23,8 +23,8 @@ export async function explainFailures(
       const withLocation = (text: string): string => located(text, { stack, root }, name, failedPull?.image);
       // Swarm's note that it has paused the update is outdated after the rollback, and only has the id of a task.
       const taskErrors = errors.filter((error) => !error.startsWith('update paused'));
-      // A task that is stuck has no error. Then the service's progress `line` is shown, which says where the task
-      // waits.
+      // `errors` says enough if the task has ended, or if it runs and doesn't answer (`isServerFault`). For a task that
+      // is only stuck, the service's progress `line` is shown too, which says where the task waits.
       const hasEnded = suspect !== undefined && isEnded(suspect);
       const hasError = service.isServerFault ?? hasEnded;
       const progress = hasError ? [] : [line];

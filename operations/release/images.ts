@@ -2,6 +2,9 @@
  * Brings the images of services to their nodes before tasks stop or start, and finds the services that can't get
  * theirs. An image that is built on the nodes is copied from a node that has it, or built again. An image from a
  * registry is pulled. A node's "stock" says whether it has an image.
+ *
+ * `starts` are the services that are about to start tasks, and can't do so without their images. `spare` are further
+ * services, whose built images are only copied if possible.
  */
 import { commandLine } from '../../core/command-line';
 import { originOf } from '../../core/docker/build/promoted-name';
@@ -126,7 +129,8 @@ function describeLost(image: string, { mayLack }: ImageNeeds, environment: strin
   const origin = originOf(image);
   const [again, doesAgain] =
     origin === undefined ? ['build it', 'builds it'] : [`take it from ${origin}`, `takes it from ${origin}`];
-  const fix = mayLack
+  const isRollback = mayLack !== undefined;
+  const fix = isRollback
     ? `choose another release, or check out its commit and run up, which ${doesAgain} again`
     : `${again} again first: ${commandLine('up', environment, '--refresh')}`;
   return { cause: `no node has the built image ${shortImage(image)}`, fix };

@@ -31,6 +31,7 @@ export async function watchingJobs(
   context: StepContext,
   work: () => Promise<void>,
 ): Promise<void> {
+  // The `waiting` jobs can't run until a node is back, so they aren't stopped.
   const names = wave.specs.filter((spec) => isJob(spec.Mode) && !wave.waiting.has(spec.Name)).map(({ Name }) => Name);
   if (names.length === 0) return work();
   const warnOfAll = (reason = ''): void => {

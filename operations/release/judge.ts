@@ -116,6 +116,7 @@ export async function judgeTasks(
   for (const [name, tries] of convergence.failed ? [] : grouped(servers.results, ({ service }) => service.Spec.Name)) {
     if (tries.some(({ reading }) => reading)) continue;
     const [{ error = 'its tasks can’t be inspected', lacksLogin }] = tries;
+    // No warning for a node that the program doesn't declare: there is no login for it, so no run could ask it.
     context[lacksLogin ? 'info' : 'warn'](`it is unknown whether ${name} answers: ${error}`);
   }
   return {

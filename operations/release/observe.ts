@@ -53,6 +53,8 @@ export async function observe(
   access: DataAccess,
   context: StepContext,
 ): Promise<Observed> {
+  // `predecessors` are services of other stacks whose ports or volumes this release takes, such as `shop_web` after
+  // `shop` is renamed to `store`. So their answers and their data are read too.
   const { history, record, predecessors = [], optionalPorts } = request;
   const { networkNames } = swarm;
   const nodeAccess = { machineOf: access.machineOf, signal: context.signal };

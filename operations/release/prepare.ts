@@ -30,6 +30,7 @@ export async function prepare(release: PlannedRelease, access: ReleaseAccess, co
   const { request, plan, guard } = release;
   const { purpose, stack } = request;
   const { onManager } = access;
+  // Securing stops a service, and normally starts it again. In a restart, the release's own update starts it.
   const isSecured = (await guard?.secure({ leavesStopped: purpose.kind === 'restart' })) === true;
   // One stack at a time, as other stacks of the run may be choosing nodes for the same volumes.
   const { swarm, placement } = await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
@@ -37,6 +38,7 @@ export async function prepare(release: PlannedRelease, access: ReleaseAccess, co
     const isCurrent = !isSecured && !isOutdated(plan.placement, now.nodes);
     const chosen = isCurrent ? plan.placement : await placeAgain(release, now, isSecured, access, context);
     tell(chosen.notices, context);
+    // The `held` services get a temporary pin, as swarm could start their new tasks on a node without their data.
     await pinTemporarily(onManager, chosen.held, context);
     await labelNodes(onManager, chosen.labels, context);
     return { swarm: now, placement: chosen };

@@ -25,6 +25,7 @@ export async function removeStackObjects(
   stack: { name: string; model?: StackModel },
   context: StepContext,
 ): Promise<Release[]> {
+  // First the temporary services in which users run single commands (../services/fresh.ts).
   await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack.name, context.signal);
   await pruneServices(manager, stack.name, () => true, context);
   await removeUnused(manager, stack, [], context);

@@ -39,6 +39,7 @@ export function restartServices(
     const logins = await access.onManager((manager) => loginsFor(manager, registries, context));
     const request = requestOf(restart, swarm, logins, access);
     const passed = await execute(await planOrRefuse(request, swarm, access, context), access, context);
+    // Removes the temporary pins that have kept the new tasks with their data.
     await unpinServices(passed, access.onManager, context);
     return passed.services.filter(({ name }) => names.includes(name));
   });
@@ -59,6 +60,7 @@ function requestOf(
     agreements,
     stack,
     attempted: { subject: names.join(', '), step: 'restarting it', outcome: 'nothing was changed', command },
+    // An interrupted run may have left a service stopped for an update. The restart ends that stop.
     specs: running.map(({ Spec }) => withoutUpdateStop(change?.(Spec) ?? Spec)),
     waves: [names],
     unwanted: [],

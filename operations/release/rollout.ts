@@ -126,6 +126,7 @@ export class Rollout {
       forced,
     });
     const successors = new SuccessorWatch(all, (name) => this.unproven.includes(name), access, context);
+    // `firstStarts` are the services that start for the first time, and may need long to set themselves up.
     const health = new HealthWatch(
       async (name) => !firstStarts.includes(name) && this.goesBack(name),
       this.investigation,
@@ -179,6 +180,7 @@ export class Rollout {
     if (failed.length === 0) return new StepError(parts);
     if (failed.every(({ name }) => busy.includes(name)))
       parts.fix = `to wait for it again: ${access.agreements.upCommand}`;
+    // `early`: the tasks have started before their network was ready on their node. index.ts then tries once more.
     if (failed.every(({ early }) => early)) return new StepError({ ...parts, code: 'early-tasks' });
     return new ServicesFailed({ parts }, failed);
   }
@@ -194,6 +196,8 @@ export class Rollout {
     const { request, seen, guard, baseline } = release;
     const { prepared, all, watches } = this.begun;
     const { services = [], readings = [], answeredPorts = [] } = this.verdict ?? {};
+    // A service that was stopped for its update has the stopped spec as its previous one, to which `docker service
+    // rollback` would return.
     for (const id of all.stoppedIds) await overwriteStoppedPreviousSpec(access.onManager, id, context);
     for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
     await this.removeUnwanted(({ Spec }) => !request.spared?.includes(Spec.Name));
@@ -225,6 +229,7 @@ export class Rollout {
   private excusesFor({ found }: Prepared): CrashExcuses | undefined {
     const { request, plan, seen, baseline } = this.release;
     const { firstStarts } = plan;
+    // Every crash counts in a rollback or restart, in an HTTPS stack, and for a service that was deployed by hand.
     if (!firstStarts) return undefined;
     const terms = {
       excusable: new Set([...firstStarts, ...this.untouched]),
@@ -241,6 +246,7 @@ export class Rollout {
     const { seen, guard } = this.release;
     if (!guard) return [];
     const specs = this.begun.all.specs.filter(({ Name }) => seen.touched.has(Name));
+    // The result is either [databases, other services], or [all services] if no database has to go first.
     return databasesFirst(names, specs, guard.inventory).slice(0, -1).flat();
   }
 
@@ -297,6 +303,7 @@ export class Rollout {
     const { onManager } = this.access;
     const { stack = '', predecessors = [] } = this.release.request;
     await this.removeUnwanted((service) => wave.specs.some((spec) => excludes(spec, service.Spec)));
+    // Services of other stacks that are no longer declared, such as `shop_web` after `shop` is renamed to `store`.
     if (predecessors.length > 0) await onManager((manager) => removePredecessors(manager, predecessors, wave, context));
     await this.ports?.take(stack, wave.specs);
     await watchingJobs(wave, onManager, context, () => onManager((manager) => applyServices(manager, wave, context)));

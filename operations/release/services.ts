@@ -171,6 +171,7 @@ async function change(
   // has updated, as it may need its previous spec for a rollback, which another update would overwrite.
   const isNotYetUpdated = running !== undefined && !previousVersions.has(running.ID);
   const renewsLogin = kind === 'keep' && authentication !== undefined && !isJob(spec.Mode) && isNotYetUpdated;
+  // Only true for a scheduled job in the middle of a run, which the update would end.
   if (renewsLogin && jobStateOf(running.Spec).isRunning) {
     context.warn(`${spec.Name} is running, so it keeps its registry login until the stack is deployed again`);
   } else if (running && (kind === 'update' || renewsLogin)) {

@@ -103,6 +103,7 @@ export class SetUpWatch implements SetUps {
     if (task) {
       const { cause, fix } = describeEarlyEnd(task);
       const taskErrors = service.errors.length > 0 ? service.errors : [reasonOf(task) ?? []].flat();
+      // `early` would make the release try again, as for a network that wasn't ready, and so start on half-made files.
       return { ...service, failed: true, early: false, suspect: task, errors: [...taskErrors, cause], fix };
     }
     if (!this.underWay.includes(service.name)) return service;
@@ -144,6 +145,8 @@ export class SetUpWatch implements SetUps {
     const [server] = await tryServers(servers, [], { machineOf: this.access.machineOf, signal: this.context.signal });
     // Without a login to the task's node, which the program doesn't declare, waiting would show nothing.
     if (server?.lacksLogin) return 'not followed';
+    // A database may have no TCP port. If its main process has a socket, the server has replaced the entrypoint script,
+    // so the set-up is over too.
     const listens = listensForOthers(server?.reading) || server?.reading?.hasOwnSocket === true;
     const contents = listens ? [] : await this.readContents(setUp, node);
     const hasFiles = contents.includes('files');

@@ -108,6 +108,7 @@ export class SuccessorWatch {
         if (error instanceof NoManager) this.stop();
         throw error;
       });
+    // Only services that this release has updated, and that nobody else has changed since.
     const starting = swarm.services
       .filter((service) => previousVersions.has(service.ID) && unchangedChecks.get(service.Spec.Name)?.(service))
       .filter((service) => canRollBackAtOnce(service, specs, swarm))

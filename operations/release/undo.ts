@@ -1,7 +1,8 @@
 /**
  * Takes a failed deployment back, unless the compose file sets another failure action. `planUndo` decides what becomes
  * of each service, and this file does it: updated services return to their previous specs, new ones are removed, and
- * removed ones are created again. Databases go back first, as many clients exit without them.
+ * removed ones are created again. The plan calls these `reverted`, `discarded` and `restored`. Databases go back first,
+ * as many clients exit without them.
  */
 import { commandLine } from '../../core/command-line';
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
@@ -84,6 +85,7 @@ export async function undoDeployment(
     const earlierTaskIds = new Set(tasks.map(({ ID }) => ID));
     // Only wait for services that ran before the deployment: the rollback won't repair the others.
     const working = workingIn(found);
+    // A database can't go back first if another service has taken a port or volume of its previous version.
     const ableToReturnAlone = plan.reverted.filter((one) => canReturnAlone(one, services)).map(({ Spec }) => Spec.Name);
     const databases = databasesAmong(ableToReturnAlone).filter((name) => working.includes(name));
     for (const { ID, Spec } of plan.discarded) {
@@ -110,6 +112,7 @@ export async function undoDeployment(
     const returning = new Set([...revertedNames, ...slow.map(({ Name }) => Name)]);
     const awaited = working.filter((name) => returning.has(name));
     const notBackLines = await waitForPrevious(wave, awaited, earlierTaskIds, demands, access, context);
+    // The release may also have removed services of another stack, as after a rename of the stack.
     const predecessors = plan.restored.filter((spec) => stackOf(spec) !== wave.stack).map(({ Name }) => Name);
     notBackLines.push(
       ...(await waitForPrevious({ ...wave, stack: undefined }, predecessors, earlierTaskIds, demands, access, context)),
@@ -189,6 +192,7 @@ async function revert(
 ): Promise<void> {
   const { logins } = wave;
   for (const service of discarded) {
+    // A new service has the name of a removed one if the release has changed its mode, which swarm can't update.
     const predecessor = restored.find(({ Name }) => Name === service.Spec.Name);
     if (predecessor) await stopIfTasksWouldOverlap(onManager, service, predecessor, context);
     await onManager((manager) => removeService(manager, service, context));

@@ -51,6 +51,7 @@ export async function diagnose(service: FailingService, investigation: Investiga
   const reading = suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : Promise.resolve([]);
   const causeOf = async (): Promise<Cause | undefined> => {
     if (service.knownCause) return service.knownCause;
+    // If a task runs and only doesn't answer, `errors` has the cause already.
     if (!suspect || service.isServerFault) return undefined;
     return findCause(service, suspect, reading, investigation);
   };
@@ -113,6 +114,7 @@ async function findCause(
   log: Promise<string[]>,
   access: Investigation,
 ): Promise<Cause | undefined> {
+  // `unaddressed` is a task that has got no IP addresses yet.
   const full =
     unaddressed && (await attempt(access, (signal) => findFullNetwork(unaddressed, access.onManager, signal)));
   if (full) return full;
@@ -195,6 +197,7 @@ async function explainPull(
     };
   }
   const explained = explainPullFailure(image, error, hasLogin);
+  // If the task's own error has the reason, the message already shows it, so the cause doesn't repeat it.
   return lacksReason ? explained : { ...explained, cause: `cannot pull ${image}` };
 }
 

@@ -55,6 +55,8 @@ export class HealthWatch {
       return { ...service, failed: true, suspect: task, errors, knownCause };
     }
     if (age < QUIET_SECONDS) return service;
+    // Waiting can't help, but the task hasn't crashed. With `isOverdue`, it counts like a task that has run out of
+    // time, so a database that is setting itself up is left running.
     if (fault.lacksProgram) return { ...service, failed: true, isOverdue: true, suspect: task };
     return { ...service, waitsFor: describeWait(task, fault) };
   }

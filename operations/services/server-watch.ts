@@ -114,6 +114,7 @@ export class ServerWatch {
       const fault = server && this.faultOf(server);
       if (!fault) return judged;
       const evidence = { errors: [fault.cause], suspect: server.task, fix: fault.fix };
+      // `early` would make the release try again, which only helps if a task has started before its network was ready.
       return { ...judged, ...evidence, converged: false, early: false, isServerFault: true };
     });
     return { ...convergence, services };

@@ -64,8 +64,8 @@ export interface ServicesToWaitFor extends ProgressOptions {
 const POLL_INTERVAL_MS = 400;
 
 /**
- * Waits until the services have converged or failed. With `lasting`, it then warns of each service that has recovered
- * from a crash.
+ * Waits until the services have converged or failed. With `lasting`, new tasks also have to keep running for the
+ * monitoring period of their update, and each service that has recovered from a crash gets a warning.
  * @returns the final state: all services have converged, or some have failed
  */
 export async function waitForServices(
@@ -97,6 +97,8 @@ export async function waitForServices(
     const ids = new Set(wanted.filter(({ Spec }) => !isScheduled(Spec)).map(({ ID }) => ID));
     const all = history.add(view.tasks);
     const started = all.filter(({ ID, ServiceID }) => ids.has(ServiceID) && !before.has(ID));
+    // A container that is stopped as unhealthy may exit with 0, so that its task looks complete. It is marked as
+    // failed.
     const marked = investigation ? await markUnhealthy(started, investigation, statuses) : started;
     if (!hasCrashed && marked.some(isCrash)) {
       hasCrashed = true;
@@ -129,6 +131,7 @@ export async function waitForServices(
 }
 
 function hasAllNewTasks({ running, desired, isUpdateIdle }: ServiceConvergence): boolean {
+  // `isUpdateIdle`: swarm still has old tasks to replace, but no new task is on its way.
   return running >= desired && !isUpdateIdle;
 }
 

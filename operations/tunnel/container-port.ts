@@ -62,6 +62,8 @@ const DOCKER_DNS = ['0B00007F', '7F00000B'];
 
 /** @param table lines of /proc/net/tcp and tcp6, in which the state 0A is LISTEN (Linux, proc_net_tcp.rst) */
 export function parseListeners(table: string): Listener[] {
+  // In `0: 0100007F:1F90 00000000:0000 0A 00000000:00000002`, 127.0.0.1 listens on port 8080, and two connections wait
+  // for the server to accept them.
   return [...table.matchAll(/^ *\d+: (\w+):([\dA-F]{4}) \S+ 0A (?:\w+:(\w+))?/gm)]
     .filter(([, address = '']) => !DOCKER_DNS.includes(address))
     .map(([, address = '', port = '', waiting = '0']): Listener => ({
@@ -75,6 +77,7 @@ export function parseListeners(table: string): Listener[] {
 
 /** Returns the IPv4 address of a socket that is bound to one; nothing for a wildcard, loopback or IPv6 address. */
 function boundAddress(hex: string): Pick<Listener, 'address'> {
+  // `0500000A` is 10.0.0.5, also after the prefix that maps it into IPv6. Eight zeros are the wildcard.
   const [, ipv4] = /^(?:0{16}FFFF0000)?(?!0{8})(\w{8})$/.exec(hex) ?? [];
   return ipv4 === undefined || LOOPBACK.test(hex) ? {} : { address: Buffer.from(ipv4, 'hex').reverse().join('.') };
 }

@@ -53,6 +53,7 @@ export async function drain(
   assertQuorumWithout(before.nodes, nodeId, machine, context);
   assertServicesCanReturn(before, nodeId, machine, fullyReplicated);
   const pinned = await pinForDrain(onManager, before, nodeId, context);
+  // Pinned services have had their warning from `pinForDrain`, and a swarm's only node from `assertQuorumWithout`.
   const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !pinned.includes(name));
   if (pausing.length > 0) {
     context.warn(
@@ -93,6 +94,7 @@ export async function restoreAvailability(
   if (isDrainedByProvider(node)) {
     await changeNode(onManager, nodeId, context, (spec) => ({
       ...spec,
+      // All labels but AVAILABILITY_LABEL.
       Labels: { ...userLabels(spec.Labels), ...contentLabels(spec.Labels) },
       Availability: previousAvailability(spec),
     }));

@@ -137,6 +137,7 @@ export class EngineUpdater {
     const wasSplit = await isSplit(onManager, context);
     const access = this.accessAround(change, nodeId, context);
     const judge = await prepareDrain({ nodeId, machine: machine.name, limits, isTemporary: true }, access, context);
+    // `guardNode` first checks and secures the data of the node's services, as a drain deletes unnamed volumes.
     await guardNode({ nodeId, attempted: this.attemptedChange(change, 'draining it') }, access, context, () =>
       drain(onManager, nodeId, machine.name, fullyReplicated, limits, context),
     );

@@ -81,6 +81,8 @@ export async function stopUsers(
   if (names.length === 0) return;
   context.info(`stopping ${names.join(', ')}`);
   await pinTemporarily(onManager, servicesNeedingPins(snapshot).filter(among(handover)), context);
+  // A service that an interrupted run has stopped keeps the number in its label. A global service has no number: its 1
+  // only marks it as stopped.
   await stopServices(onManager, names, context, (spec) =>
     withReplicasBeforeStop(stopped(spec), replicasBeforeStop(spec) ?? spec.Mode.Replicated?.Replicas ?? 1),
   );

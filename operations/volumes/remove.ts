@@ -46,6 +46,7 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
   }
   const copies = found.filter((one) => has(one, volume)).map(({ node }) => node);
   const holders = chosen.filter((one) => has(one, volume));
+  // Kept files can't be removed while a move or restore is unfinished, as they may be the only complete ones.
   if (kept) assertSettled(volume, snapshot);
   else if (holders.length > 0) {
     // A volume that the state declares can't be removed, unless all its copies are marked as half set up: a database's

@@ -163,6 +163,8 @@ export class ImageStore {
         await this.pushTo(await this.listen(limits.signal), registry.token, image, limits);
         return await manifestOf(registry);
       } catch (error) {
+        // If this computer couldn't store an upload, as on a full disk, the engine only reports a refused push, so the
+        // registry's failure is the cause. A lost connection or a cancellation keeps its own error.
         if (error instanceof StepError && (!hasStepFailed(error) || !registry.failure)) throw error;
         const cause = registry.failure ? `on this computer: ${registry.failure.message}` : messageOf(error);
         throw new StepError({ subject: this.ssh.machine, step: 'pushing an image', cause });

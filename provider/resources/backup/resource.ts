@@ -132,6 +132,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     inputs: BackupInputs,
     context: OperationContext,
   ): Promise<BackupOutputs> {
+    // If no setting has changed, and the machine was only unreachable at its last check, it may stay unreachable.
     const canWait = isOnlyUnchecked(this.diff(old, inputs, context));
     if (canWait && !(await connectIfReachable(this.run, inputs, 'its backups were not checked', context)))
       return old.outputs;

@@ -44,6 +44,7 @@ export function mismatchOf(
           .filter(({ isEmpty }) => !isEmpty)
           .map(({ machine }) => machine)
       : snapshots.filter(({ tags }) => tags.includes(`folder:${name}`)).map(({ hostname }) => hostname);
+  // Leaves out the copies of the project, whose host name is that of the environment, not of a node.
   const foreignNodes = listIfAllForeign(
     snapshots.filter(({ tags }) => !tags.includes('project')).map(({ hostname }) => hostname),
   );
@@ -108,6 +109,7 @@ export function planRestore(
     const recreation = backup && recreationWarning(backup, snapshots);
     if (recreation) warn(recreation);
     if (oldCopy && !oldCopy.isEmpty) warn(`left out ${describeCopy(oldCopy)}, as the live copy was on ${owners}`);
+    // An earlier version of pulumi-swarm didn't record whether a volume was in use, nor its driver and options.
     if (backup?.usage === 'unknown') warn(describeUnrecorded(live.map((one) => one.machine)));
     if (!warnsForAll) continue;
     if (live.length === 0) warn('not restored, as it has no backup');

@@ -63,6 +63,7 @@ export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>)
     'restic',
     'curl',
     'openssl',
+    // One package, with its names for apt and for dnf.
     ...(repository.startsWith('sftp:') ? ['openssh-client openssh-clients'] : []),
   ]);
 }

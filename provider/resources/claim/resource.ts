@@ -91,6 +91,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     const isHolderGone = declared !== undefined && !Object.hasOwn(declared, outputs.stack);
     const replace = isHolderGone && !isTakenByRelease(outputs.name, urn);
     if (isHolderGone && isResolved(stack)) {
+      // A successor starts after the old stack is deleted. A replacement takes the port or volume in its own release.
       if (replace) this.run.handOver.addSuccessor(outputs.stack, stack);
       else this.run.handOver.addReplacement(stack, outputs.stack);
     }
@@ -129,10 +130,13 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     context: OperationContext,
   ): Promise<void> {
     const { run } = this;
+    // If no other stack waits for this stack's removal, the claim is deleted for good, not replaced.
     if (!run.handOver.hasSuccessor(stack)) return this.closeInterimPort(name, context);
     const wait = { machine: name, step: `the removal of the stack ${stack}` };
     const deadline = Date.now() + START_MS;
     await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
+      // The stack is leaving from the `diff` that announces its deletion until that has ended, and pending only while
+      // the deletion runs.
       const isLeaving = run.handOver.isLeaving(stack);
       const isTimeUp = run.failures.isRunEnding || Date.now() > deadline;
       const hasNotBegun = isLeaving && !run.handOver.isPending(stack);

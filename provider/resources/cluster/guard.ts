@@ -44,7 +44,8 @@ export async function prepareTransition(
   }
   const { node, reason, missing } = transition;
   const cause = `removing ${node} would lose quorum: ${reason}`;
-  // At least one manager has to remain.
+  // `missing` are the unreachable managers that are meant to stay. They can only be given up if another manager
+  // remains.
   const canGiveUp = missing.length > 0 && missing.length < wanted.length;
   if (canGiveUp && allowsQuorumLoss(cause, context)) return;
   const fix = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';

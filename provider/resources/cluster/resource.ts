@@ -257,6 +257,8 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     const { outputs } = old;
     if (hasNoNetworks(outputs)) {
       context.warn(NO_NETWORKS_WARNING);
+      // This swarm is replaced whatever `protect` says. Unless the user has set `protect: false`, its nodes first check
+      // that it has no services of other people (../node/removals.ts).
       this.run.firstContact.isRepairingSwarm = news.protect !== false;
       return { ...fixedChanges(outputs, news), subnetSize: { kind: 'update', replace: true, input: false } };
     }
