@@ -53,7 +53,10 @@ export class ManagedObjects {
     const sharing = this.byObject(type, stored).get(object) ?? [];
     const isReplaced = this.objectsByUrn.has(urn);
     this.handled.add(this.storedUrnOf(urn, stored, sharing));
+    // The program still has the object. If the newest of its resources is deleted, and not for a replacement under the
+    // same URN, the program has returned to an older resource.
     if (this.declared.has(object)) return !isReplaced && isNewest(urn, sharing) ? 'taken back' : 'kept';
+    // The object goes with the last of its resources, and also if the state shows none, as when it can't be read.
     return sharing.every((one) => this.handled.has(one.urn)) ? 'removed' : 'kept';
   }
 

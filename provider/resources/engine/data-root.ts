@@ -51,6 +51,7 @@ function movingKeys(wanted: DaemonConfiguration | undefined, found: MachineFacts
 
 /** Returns true if a data folder contains the certificate of a swarm member; works without a running engine. */
 async function hasMembership(ssh: SshConnection, settings: typeof DEFAULTS, signal: AbortSignal): Promise<boolean> {
+  // With userns-remap, the subfolder is named after a user id and a group id, such as `100000.100000`.
   const folder = `${quote(settings['data-root'])}${settings['userns-remap'] === '' ? '' : '/*.*'}`;
   // Unlike the failure of `ls`, an empty answer can only mean that the file is missing.
   const command = `for file in ${folder}/swarm/certificates/swarm-node.crt; do [ ! -e "$file" ] || echo "$file"; done`;

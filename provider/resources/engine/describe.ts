@@ -65,6 +65,7 @@ function versionLines(
 function sourceLines({ source, packages }: PreviewInputs<EngineInputs>, before: EngineInputs): string[] {
   const isSame = isDeepStrictEqual(source, before.source) && isDeepStrictEqual(packages, before.packages);
   if (isSame) return [];
+  // A source with `keepInstalled` leaves an installed Docker as it is.
   return keepsInstalled(getResolved(source)) && isDeepStrictEqual(packages, before.packages)
     ? ['the new source applies only to new machines and new versions of Docker']
     : ['Docker is installed from another source or from other packages'];

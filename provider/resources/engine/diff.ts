@@ -45,6 +45,7 @@ export function splitsEncryption(
   news: PreviewInputs<EngineInputs>,
 ): boolean {
   const [version, source] = [getResolved(news.version), getResolved(news.source)];
+  // A source with `keepInstalled` leaves an installed Docker as it is, so it doesn't count as new.
   const hasNewSource = source !== undefined && !keepsInstalled(source) && !isSameSource(inputs, news);
   const hasDockerCe = outputs.packages.includes('docker-ce');
   const wantsDockerCe = source?.kind !== 'distribution';
@@ -71,7 +72,9 @@ export function expectedRank(
   // With `keepInstalled`, a new source alone replaces no package.
   const packagePaths = keepsInstalled(getResolved(source)) ? /^packages\b/ : /^(source|packages)\b/;
   const changesPackages = Object.keys(changes).some((path) => packagePaths.test(path));
-  const stopsContainers = restarts || reinstalls || changesPackages || 'answers' in changes;
+  // An engine that didn't answer in the last run may be stopped, and its start is part of the rolling update too.
+  const mayBeStopped = 'answers' in changes;
+  const stopsContainers = restarts || reinstalls || changesPackages || mayBeStopped;
   if (!stopsContainers || 'name' in changes) return undefined;
   return getResolved(managers)?.some((manager) => manager.name === name) ? 'manager' : 'worker';
 }

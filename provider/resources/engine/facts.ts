@@ -60,6 +60,7 @@ export function parseFacts(output: string): MachineFacts {
     distribution: get('distribution'),
     codename: get('codename'),
     manager: get('manager') === '' ? undefined : (get('manager') as PackageManager),
+    // The package manager's own package is always installed, so it tells the architecture.
     packageArchitecture: packages.find(({ name }) => ['dpkg', 'rpm'].includes(name))?.architecture ?? '',
     hasDocker: get('dockerd') !== '',
     isRunning: get('running') === 'yes',
@@ -67,6 +68,7 @@ export function parseFacts(output: string): MachineFacts {
     diskFreeMegabytes: megabytesOf(get('diskFreeKilobytes')),
     hasSavedImages: get('savedImages') !== '',
     packages: Object.fromEntries(installed.map(({ name, version }) => [name, version])),
+    // With apt, a hold is part of a package's line. With dnf, the script prints `held.<name>` for each version lock.
     heldPackages: [
       ...installed.filter(({ selection }) => selection === 'hold').map(({ name }) => name),
       ...under('held.').map(([name]) => name),

@@ -38,9 +38,8 @@ const STEPS: Record<Action, { status: string } & Omit<Step, 'subject'>> = {
  * Runs an action on the packages:
  * - `download` makes the installation itself faster. It changes no installed package.
  * - `install` installs the packages and removes conflicting ones, whose data is kept. With a `version`, it also
- * excludes
- *   them from updates. Does nothing if everything is installed, and completes an interrupted installation. Restarts a
- *   running engine.
+ *   excludes them from updates. Does nothing if everything is installed, and completes an interrupted installation.
+ *   Restarts a running engine.
  * - `hold` excludes the packages from updates, `unhold` reverts that.
  * @throws StepError with the error of the package manager and, for known causes, a fix
  */

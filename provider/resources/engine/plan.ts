@@ -151,6 +151,7 @@ export function sourceFor({ source, version }: DeclaredEngine, facts: MachineFac
   const offered = chooseSoftware({ source }, facts);
   const withoutSource = chooseSoftware({}, facts);
   if (isRefusal(offered)) return undefined;
+  // The version of the Docker that the machine has. The first package is the engine.
   const installed = isRefusal(withoutSource) ? undefined : facts.packages[withoutSource.packages[0] ?? ''];
   const isInterrupted = facts.unfinishedPackages.some((name) => offered.packages.includes(name));
   if (!facts.hasDocker || isInterrupted) return source;
@@ -192,7 +193,7 @@ export function planEngine(wanted: WantedEngine, facts: MachineFacts): EnginePla
   };
 }
 
-/** Returns true if all installed packages of the list are excluded from updates. */
+/** Returns true if all installed packages of the list are excluded from updates, and also if it has none to hold. */
 export function isHeld(packages: string[], { heldPackages, packages: installed }: MachineFacts): boolean {
   return packages.filter((name) => installed[name] !== undefined).every((name) => heldPackages.includes(name));
 }

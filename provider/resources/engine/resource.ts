@@ -92,6 +92,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     else if (isResolved(news.version) && matchesVersion(installedVersion, news.version))
       for (const fault of this.newFaultsOf(installedVersion, origin)) context.warn(fault);
     const changes = engineChanges(old, news);
+    // The update reports on this machine itself, so other resources needn't warn that its node is Down.
     if (Object.keys(changes).length > 0) this.run.notices.markBusy(old.outputs.name);
     const rank = expectedRank(old.outputs, news, changes);
     // The rolling update has to know in advance which engines will restart, to put them in order.
@@ -113,6 +114,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     const ofSameSource = old && ofSameMachine && isSameSource(old.inputs, news) ? ofSameMachine : undefined;
     const reinstalled =
       ofSameSource === undefined || !isResolved(version) || !matchesVersion(ofSameSource.installedVersion, version);
+    // A source with `keepInstalled` is only used once another version is needed, and may then bring other packages.
     const mayGetOtherPackages = reinstalled && keepsInstalled(getResolved(source));
     const knownPackages = mayGetOtherPackages ? undefined : ofSameSource?.packages;
     const keepsStore =

@@ -154,6 +154,7 @@ export class GuestResource implements Resource<GuestInputs, GuestOutputs> {
     images.declare(machines);
     downNodes.managers = managers;
     firstContact.managers = managers;
+    // The owner's target stands for a stored swarm, so the run doesn't count as the takeover of somebody else's swarm.
     firstContact.isStored = true;
   }
 
@@ -190,6 +191,7 @@ function declarationOf(inputs: GuestInputs, urn: string): Omit<GuestRecord, 'for
     stacks,
     hostNames,
     repositories,
+    // The keys that the owner has to keep in its environment file. Every guest needs the key `guests`.
     needs: ['guests', ...needs],
     isTemporary: temporary,
   };

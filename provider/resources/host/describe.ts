@@ -84,6 +84,7 @@ function settingsOf({ nfs, firewall, ...parts }: HostPartInputs): SettingsByPath
   const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = rest;
   return {
     ...(hostname !== undefined && { hostname }),
+    // A package may have two names, for apt and dnf, with a space between them. The path has the first.
     ...Object.fromEntries(packages.map((name) => [`packages.${name.replace(/ .*/, '')}`, 'installed'])),
     ...Object.fromEntries(kernelModules.map((name) => [`kernelModules.${name}`, 'loaded'])),
     ...under('sysctl', sysctl),

@@ -50,6 +50,7 @@ export async function postponeRules(
       cause: `the node can’t be reached, and would keep the removed rule ${formatTraffic(open)}; nothing was released`,
       fix: `bring ${name} back, or keep the rule in hosts.firewall.allow until then`,
     });
+    // The state is still true after this refusal, so the next run needs no refresh.
     run.failures.recordContained(context.urn, refusal);
     throw refusal;
   }
@@ -68,6 +69,7 @@ export async function postponeRules(
  * closes only the swarm's own ports.
  */
 function opensClosedPort(rule: PortRule, { firewall }: HostInputs): boolean {
+  // A rule without a port opens all ports to its sources.
   if (firewall?.policy === 'drop' || rule.port === undefined) return true;
   return Object.entries(swarmPorts(firewall?.dataPathPort ?? DATA_PATH_PORT)).some(([protocol, numbers]) =>
     numbers.some((published) => namesPort(rule, { published, protocol })),

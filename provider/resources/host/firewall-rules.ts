@@ -36,6 +36,7 @@ export function nftablesRules(rules: FirewallRules): string {
   const membersOnly = (['tcp', 'udp'] as const).map(
     (protocol) => `${protocol} dport { ${ports[protocol].join(', ')} }`,
   );
+  // Encrypted overlay networks send their packets as ESP (IPsec), which the policy `drop` would block.
   if (rules.policy === 'drop') membersOnly.push('meta l4proto esp');
   const lines = [
     'iifname "lo" accept',

@@ -66,6 +66,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     const { name } = news;
     const membersDigest = this.digestOfOthers(news);
     if (!old || old.outputs.isUnchecked) return { name, found: UNKNOWN, told: membersDigest };
+    // The names of the changed parts, such as `sysctl` for the path `sysctl["vm.max_map_count"]`.
     const changed = new Set(Object.keys(this.diff(old, news).changes).map((path) => partOf(path).replace(/\[.*/, '')));
     const before = { ...old.outputs.found, ...old.outputs.expected };
     const settings = Object.entries(before).map(([path, text]): [string, WithUnknowns<string>] => {

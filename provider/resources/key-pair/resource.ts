@@ -1,4 +1,7 @@
-/** `swarm:index:KeyPair`: a key pair that the program creates, such as a host key that is known in advance. */
+/**
+ * `swarm:index:KeyPair`: a key pair that the program creates, such as a host key that is known in advance. With
+ * `use: 'authority'`, it is the key and the root certificate of the internal certificate authority for HTTPS.
+ */
 import { X509Certificate } from 'node:crypto';
 import { utils } from 'ssh2';
 import { StepError } from '../../../core/errors';

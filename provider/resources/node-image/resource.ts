@@ -65,6 +65,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       ...limitFailures(limits),
       ...promotionFailures(inputs, urn),
     ];
+    // Accepts `registry.lan:5000/web:1`, but neither `registry.lan:5000/web` nor `web:1@sha256:…`.
     if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
       failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
     }
@@ -102,6 +103,8 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   async update(old: StoredImage, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
+    // Nothing has changed, and only a refresh has missed the machine. A pending image goes on to `provide` instead,
+    // which labels the node again if it is still down.
     const canWait = isOnlyUnchecked(this.diff(old, inputs)) && !old.outputs.isPending;
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
     const outputs = await this.provide(inputs, context, old.outputs.image);
@@ -160,6 +163,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       await this.run.images.provide({ name, connection }, { ...this.wantedBy(inputs, context.urn), previous }, context);
     } catch (error) {
       if (await this.postpone(inputs, error, context)) return { name, image, isPending: true };
+      // The state is still true after a failed build or copy, so the next run needs no refresh.
       this.run.failures.recordContained(context.urn, error);
       // All machines of a platform wait for the same build, so only the first shows its error in full.
       if (!(error instanceof StepError) || this.run.notices.isFirstTime(error.message)) throw error;

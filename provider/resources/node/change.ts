@@ -75,6 +75,7 @@ export async function changeMember(
       await apply({ ...inputs, availability: entryBefore?.Spec.Availability });
     await waitForOtherActiveNode(run, inputs, nodeId, context);
     const checkMovedTasks = await prepareTaskMove(run, inputs, nodeId, context);
+    // `guardNode` first checks and secures the data of the services on the node, as the drain ends their tasks.
     await guardNode({ nodeId, attempted }, access, context, async () => {
       await pinForDrain(onManager, await readSwarm(onManager, context), nodeId, context);
       await apply(inputs);

@@ -37,6 +37,7 @@ export function outputsOf(node: ApiNode, inputs: NodeInputs): NodeOutputs {
     name,
     address,
     role: node.Spec.Role,
+    // With `otherLabels: keep`, labels that were set by hand stay on the node. They are left out, to be no drift.
     labels: Object.fromEntries(otherLabels === 'keep' ? labels.filter(([key]) => key in declared) : labels),
     availability: node.Spec.Availability,
     nodeId: node.ID,

@@ -99,8 +99,10 @@ async function executeByManager(
 ): Promise<void> {
   const onManager = onOtherManager(access, target, context);
   const limits = withDefaultLimits(target.limits);
-  const named = 'nodeId' in step ? step.nodeId : undefined;
-  const nodeId = named ?? target.nodeId ?? '';
+  // A step may name another id than the target's, such as an old entry of the same machine. A step after a join names
+  // none, as the plan couldn't know the new id.
+  const idInStep = 'nodeId' in step ? step.nodeId : undefined;
+  const nodeId = idInStep ?? target.nodeId ?? '';
   switch (step.kind) {
     case 'setRole':
       await setRole(
@@ -168,6 +170,7 @@ async function join(
   );
   const range = rangeHiding(target.address, pools ?? []);
   if (range !== undefined) context.warn(hiddenNodeWarning(target, range));
+  // Gives `docker_gwbridge` the swarm's MTU, before the join creates that bridge with the default.
   if (mtu !== undefined) await fitGateway(machine, mtu, context);
   await machine.api.swarmJoin(
     {

@@ -50,6 +50,7 @@ export async function joinSwarm(
       // when the other nodes left it.
       if (!run.membership.isBeingReplaced(swarm ?? '')) refuseOtherSwarm(inputs, swarm);
     }
+    // The machine is a member already, and may have labels and services that somebody else has set up.
     if (ownEntry && run.firstContact.mayBeInUse(inputs.name, context.urn))
       await assertHarmlessTakeover(run.access, ownEntry, inputs, context);
     if (!ownEntry && run.environment.declaration?.hasEncryptedNetworks)
@@ -77,6 +78,7 @@ export async function joinSwarm(
           throw error instanceof Error ? await errorAfterJoin(error, run.access, inputs, context) : error;
         })
       : execute());
+    // An entry without a host name belongs to a join that is still running, or was interrupted.
     if (observed.some(isNameless)) await cleanUpAfterFailedJoin(run, inputs, context);
     if (joined === undefined)
       throw new Error(`${inputs.name}: internal error: the plan for this node has no step that joins the swarm`);

@@ -99,6 +99,8 @@ export class Removals {
     if (role === 'manager' && run.checked.isUpdate)
       this.assertSwarmStays(target, await listNodes(run, target, context));
     const prepare = (): Promise<void> => prepareRemoval(run, inputs, [...this.leaving], context);
+    // In an update, the other nodes take this node's tasks, so these and their data are checked first. A destroy moves
+    // no tasks, and a machine that doesn't answer can't be asked for its data.
     if (machine && run.checked.isUpdate) {
       target.afterDrain = await prepareTaskMove(run, inputs, nodeId, context, [...this.leaving]);
       await guardNode({ nodeId }, dataAccessIncluding(run, inputs, nodeId, context), context, prepare);
@@ -159,6 +161,7 @@ export class Removals {
     nodeId: string,
     context: OperationContext,
   ): Promise<{ machine?: ConnectedMachine; ended: boolean }> {
+    // This run has already found the machine dead, and tries no further login (run/outages/given-up.ts).
     if (isGivenUp(this.run, inputs.name)) {
       const text = givenUpText(inputs.name);
       if (this.run.notices.isFirstTime(text)) context.warn(text);

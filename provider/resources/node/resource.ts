@@ -77,7 +77,6 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     const { name, address, labels = {}, role, availability, clusterId, managers, connection } = inputs;
     this.run.checked.markAsUpdate();
     if (isPresent(address) && isPresent(name) && isPresent(connection)) {
-      //
       this.run.checked.addNode(canonicalAddress(address), { name, connection });
     }
     if (isPresent(name)) this.run.membership.declareActive(name, (availability ?? 'active') === 'active');
@@ -119,6 +118,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     // replaced for a new address, and an interrupted run may already have done so.
     if ('address' in identity && isRunningManager && isResolved(news.address) && news.isMade !== true) {
       const former = withLogins(inputs).managers.map(({ address }) => address);
+      // If no manager keeps its address, the nodes can't be replaced one by one, and the error advises a restore.
       const haveAllMoved = getResolved(news.managers)?.every(({ address }) => !former.includes(address));
       throw addressChangeError(
         outputs.name,
@@ -128,6 +128,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
       );
     }
     this.run.access.knownManagers.addFormer(outputs.clusterId, withLogins(inputs).managers);
+    // The node was Down, and its update reports on that, so other resources needn't warn of it.
     if (isLost(outputs)) this.run.notices.markBusy(outputs.name);
     // The node is still in the old swarm, as it was unreachable when that swarm was replaced.
     if ('clusterId' in identity && isPresent(news.clusterId)) this.run.membership.markAsReplaced(outputs.clusterId);
@@ -181,6 +182,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     context: OperationContext,
   ): Promise<NodeOutputs> {
     const inputs = withLogins(given);
+    // After a run that was killed during the join, the state has the node with an empty id.
     const nodeId = await (old.outputs.nodeId === UNFINISHED_NODE.nodeId
       ? joinSwarm(this.run, inputs, context)
       : changeMember(this.run, old, inputs, context));

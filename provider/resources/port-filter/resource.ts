@@ -110,6 +110,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   diff(old: ExistingFilter, news: PreviewInputs<PortFilterInputs>): Diff {
     const { inputs, outputs } = old;
     const settings = settingsOf(news);
+    // The machine was down during an earlier change, and still has the rules from before. As with other changes of
+    // ports, it takes a replacement to end them after the stacks.
     const hasOldRules = outputs.isPending === true && !isDeepStrictEqual(outputs.applied, NO_FILTER);
     const replace = settings === undefined || hasOldRules || needsTransition(inputs, settings);
     if (replace) this.replaced.set(inputs.name, appliedOf(old));
@@ -132,6 +134,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const former = old?.inputs ?? this.replaced.get(String(getResolved(news.name)));
     if (!former) return [];
     const [before, after] = [former.rules, rules ?? former.rules].map(({ allow }) => formatTraffic(allow) || 'none');
+    // A refresh that finds other rules removes `installed` and keeps `found`. A filter that was never set up has
+    // neither.
     const isDrift = old?.outputs.found !== undefined && old.outputs.installed === undefined;
     return [
       ...(before === after ? [] : [`rules for published ports: ${before} => ${after}`]),
@@ -155,6 +159,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     if (pending) return { id, outputs: pending };
     const ssh = await this.run.access.ssh(inputs, context);
     if (!predecessor) return { id, outputs: await this.installAlone(ssh, inputs, context) };
+    // The replaced filter's settings stay in force, and so do those that failed releases have left on the machine.
     const all = [predecessor, ...(await readEarlier(ssh, context.signal))];
     const earlier = all.filter((one, index) => all.findIndex((other) => isDeepStrictEqual(one, other)) === index);
     const outputs = await this.install(ssh, inputs, earlier, context);
@@ -200,7 +205,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const successor = this.successorOf(inputs);
     const members = getResolved(this.run.environment.members) ?? [...this.run.checked.nodesSoFar.values()];
     const isInUse = members.some((member) => member.name === name);
-    // Its node has said that the machine stays as it is.
+    // The machine is dead and has left the environment. The removal of its node has warned of that.
     if (isGivenUp(this.run, name)) return;
     const ssh = await connectForRefresh(this.run, successor ?? inputs, context);
     if (!ssh) {
@@ -326,6 +331,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const { installSeconds } = withDefaultLimits(limits);
     const addresses = addressesOf(members);
     const now = await setUp(ssh, [filterPart(inputs, addresses, earlier)], installSeconds, context);
+    // `found` gets the rules as they will be without the earlier settings. Deleting the old resource ends those
+    // settings, but can't change this resource's outputs.
     const final =
       earlier.length === 0 ? now : (await readSettings(ssh, [filterPart(inputs, addresses)], context.signal)).wanted;
     return { name, installed: getResolved(this.hashOf(inputs)), found: final.publishedPorts };

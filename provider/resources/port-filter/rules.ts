@@ -86,10 +86,13 @@ function verdictsOf(
   isLast: boolean,
 ): Rule[] {
   const permits = allow.flatMap((traffic) => {
+    // A rule without `from` becomes one permit without a source, which admits anybody.
     const sources = traffic.from?.flatMap((source) => (source === 'members' ? members : source)) ?? [undefined];
     return sources.map((source) => ({ ...matchOf(traffic), source }));
   });
   const restricted = allow.filter(isRestriction).map(matchOf);
+  // The policy `closed` drops all the rest, as `{}` matches every packet. The policy `open` only drops on the ports
+  // that a rule limits to some sources.
   const byPolicy = policy === 'closed' ? [{}] : restricted;
   const denied = isLast ? byPolicy : [...matches(ports), ...restricted];
   return [...each('check', 'return', permits), ...each('check', 'drop', denied)];
@@ -119,6 +122,8 @@ function matchOf({ port, protocol }: PortRule): Pick<Rule, 'protocol' | 'port'> 
 export function listedClosures({ rules: { policy, allow }, ports }: Settings): string[] {
   const mayBeOpened = (port: FilteredPort): boolean =>
     allow.some((rule) => rule.port === undefined || namesPort(rule, port));
+  // A port in host mode depends on the list, as docker-proxy serves it. A port of the routing mesh only does if it is
+  // bound to loopback, and the policy or a rule would otherwise open it.
   const listed = ports.filter((port) => {
     if (port.mode === 'host') return true;
     if (port.loopback !== true) return false;

@@ -119,7 +119,7 @@ class ConnectionCheck {
           this.members.push({ name, address, role, isNew, isInSwarm, taken, firewalls, hasStaleFirewall, device });
           if (device !== undefined && address === choice.address) this.senders.set(name, address);
           // The MTU is measured at the overlay networks' port if the process can answer there, and otherwise with
-          // pings.
+          // pings. A stale firewall, left from a former swarm, admits only that swarm's nodes to the port.
           const answersAt = taken.has(dataPath) && !hasStaleFirewall ? dataPath : 'icmp/0';
           this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });
         }),

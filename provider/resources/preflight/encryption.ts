@@ -24,6 +24,7 @@ export async function examineWithEncryption(
   const { states, addresses } = firstResult;
   if (declared !== undefined || isEncrypted || ![...addresses.values()].some(isPublicAddress)) return firstResult;
   const isOutside = ({ name }: { name: string }): boolean => states.has(name) && !states.get(name)?.isMember;
+  // A manager that didn't answer has no state, and is assumed to be in a swarm.
   const hasSwarm = !machines.filter(({ role }) => role === 'manager').every(isOutside);
   if (hasSwarm) {
     const joining = machines.filter((machine) => isOutside(machine) && !before?.found[machine.name]);

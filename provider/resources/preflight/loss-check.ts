@@ -23,8 +23,9 @@ export class LossCheck {
   constructor(private readonly run: RunParts<'access' | 'firstContact' | 'state'>) {}
 
   /**
-   * Asks the managers, and examines the machines only if none works. If the swarm is gone, it refuses the run or, if
-   * data is left or the user agrees to empty volumes, lets it go on and sets `isSwarmGone`.
+   * Asks the managers, and examines the machines only if none works. If the swarm is gone with all its data, it
+   * refuses the run. If it had no data, some may be left, or the user agrees to empty volumes, it lets the run go on
+   * and sets `isSwarmGone`.
    * @param former the machines of the last run
    * @returns a warning if all managers are off, or if the run goes on without the swarm
    * @throws Error that says how to restore the environment, or that a manager has another host key
@@ -41,10 +42,12 @@ export class LossCheck {
     const failure = await this.whyNoManager(machines, context);
     if (failure?.areAllOff) return `${failure.message}\n       ${await this.hint(context)}`;
     this.isDone = true;
+    // After a refused login, the machines aren't examined: another attempt could lock the user out.
     if (!failure || failure.isLoginRefused) return undefined;
     const resources = await this.resources(context);
     const stored = storedEnvironmentIn(agreements, resources);
     const loss = await findLoss(access, machines, stored, context);
+    // `unreachable` and `other key` describe all managers: none answers, or each has another host key.
     if (!loss || loss.kind === 'unreachable') return undefined;
     if (loss.kind === 'other key') throw new Error(loss.message);
     // While all managers are being replaced, only the old ones have the swarm.

@@ -35,6 +35,7 @@ function variables({
   ...settings
 }: PreflightSettings & Plans): Record<string, string> {
   const features = neededFeatures(settings).map(({ module = '', option }) => `${module}:${option}`);
+  // Leaves out `esp`, which is a protocol without a port.
   const ports = swarmPorts('manager', settings).filter((port) => port.includes('/'));
   // Each port also in hexadecimal, as the kernel lists it in /proc/net: `tcp:2377:0949`.
   const sockets = [...new Set([...ports, ...publishedPorts])].map((name) => {
@@ -79,6 +80,7 @@ export function parseMachineState(output: string, times: { sentAt: number; answe
     namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,
     portOwners: isKnown('ports') ? portOwners : undefined,
     ...(values.has('isMember') && { isMember: true }),
+    // The machine is in no swarm, but still has the rules of `hosts.firewall` from a former one.
     ...(values.has('hasOwnFirewall') && !values.has('isMember') && { hasStaleFirewall: true }),
     managesSwarm: isRoleKnown ? managesSwarm : undefined,
     features: isKnown('features') ? (new Map(under('feature.')) as Map<string, FeatureState>) : undefined,

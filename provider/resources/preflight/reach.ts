@@ -5,8 +5,7 @@
  *     listen TOKEN SECONDS tcp/2377 udp/4789 esp      → bound tcp/2377 udp/4789     (the ports that were free)
  *     ask 10.0.0.2 tcp/2377 udp/4789, and so on; go 3 → silent 10.0.0.2 udp/4789 no answer, and so on; done
  *     ask 10.0.0.2 udp/4789/1400 icmp/0/1400; go 1.5  → the same, for packets of 1400 bytes and a wait of 1.5 s
- *     route 10.0.0.2 10.9.0.3                         → from 10.0.0.1 -             (source addresses; - without a
- * route)
+ *     route 10.0.0.2 10.9.0.3                         → from 10.0.0.1 -             (source addresses; -: no route)
  *
  * The process only answers packets that contain the token. It ends and closes all sockets when its standard input
  * closes, also after a lost connection, or when its time is over.

@@ -228,6 +228,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       // The owner of the machines is checked before any finding is shown: the fix of a finding must not lead anybody to
       // change another environment's machine.
       const newMachines = await inspectNewMachines(this.run, examined, old, context);
+      // The versions of Docker are only compared for encrypted networks, on which some versions can't reach each other.
       const engine = settings.encryptedNetworks ? this.run.firstContact.intent?.engine : undefined;
       const engines = newMachines.newcomers.map(({ name, state, info }) => {
         return { name, distribution: state.distribution, hasDocker: hasDocker(state), info };

@@ -102,6 +102,7 @@ export async function assertCarefulTakeover(
   const { firstContact } = run;
   const { newcomers, manager, isFirstContact } = newMachines;
   const inUse = newcomers.filter(isInUse);
+  // If this run continues a killed one, whatever runs on the machines counts as that run's work.
   if (inUse.length === 0 || firstContact.isContinued(context.urn)) return;
   const managers = newcomers.filter(({ machine }) => machine.role === 'manager');
   const areAllManagersNew = managers.length === machines.filter(({ role }) => role === 'manager').length;
@@ -109,6 +110,8 @@ export async function assertCarefulTakeover(
   for (const newcomer of inUse) assertComparable(newcomer, newMachines, context);
   const swarm = manager && (await readSwarmState(manager, context));
   const harms = (await eachOf(inUse, context, (one) => machineHarms(run, one, swarm, context))).flat();
+  // `isOwn`: the swarm was this environment's before the run, as after a lost state. The firewall may then close the
+  // ports of its services, which are not somebody else's.
   const { intent, isOwnSwarm: isOwn } = firstContact;
   if (swarm && isFirstContact && intent) {
     if (intent.encryptNetworks !== undefined) {

@@ -51,6 +51,7 @@ export function stackChanges(
     model === UNKNOWN
       ? [{ keys: [], kind: 'update' as const }]
       : collapseBelow(modelChanges(old, model), secretModelPaths);
+  // A service or network that is missing or added counts as one change, and not as one for each of its settings.
   const drift = diffTrees(outputs.observed ?? outputs.deployed, outputs.deployed, (keys) => keys.length === 1);
   const propertiesOf = (property: string, changes: readonly { keys: readonly string[] }[], more: object) =>
     Object.fromEntries(
@@ -108,6 +109,7 @@ export function describeStack(
   const changeContext: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
   const changes = collapseBelow(modelChanges(old, model), secretModelPaths);
   const hasFailed = hasFailedDeployment(outputs);
+  // True for the stacks that are generated from the key `https`. The user has no compose file for them.
   const isProxies = isHttpsStack(outputs.name) && model.services !== UNKNOWN && ROUTES_SERVICE in model.services;
   const { rolledBackTo } = outputs;
   const wholeServices = Object.keys(outputs.deployed).map((name) => ['services', name]);

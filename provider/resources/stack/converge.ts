@@ -84,6 +84,7 @@ export async function converge(
   const loopbackPorts = newLoopbackPorts(old?.inputs, inputs);
   const replaced = await assertDeployable({ name, model, root, limitSeconds, loopbackPorts }, target, context).catch(
     (error: unknown) => {
+      // The state is still true after a refusal, so the next run needs no refresh.
       run.failures.recordContained(context.urn, error);
       throw error;
     },

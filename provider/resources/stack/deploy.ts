@@ -60,6 +60,7 @@ export async function deploy(
   if (isHttpsStack(deployment.name)) {
     const canEndNow = (spec: ServiceSpec): boolean => {
       const stack = stackOf(spec) ?? '';
+      // Each application has its own HTTPS stack, which ends only that application's interim ports and services.
       if (run.firstContact.isOfOtherApplication(stack, deployment.name)) return false;
       // A stack that is changing now keeps its interim ports, until Pulumi deletes their Claim resources.
       return isInterimService(spec) || !run.handOver.isChanging(stack);
@@ -100,12 +101,14 @@ async function record(
   };
   const { deployed, kept, dropped } = await onManager(async (manager) => {
     const history = await recordRelease(manager, name, released, context);
+    // A removed stack leaves a record of the images that wrote its data. Removes those for this release's data.
     await endHandovers(manager.api, storage, signal);
     await removeUnused(manager, deployment, [...objects, ...history.kept.flatMap(filesOf)], context);
     return { ...history, deployed: await observeStack(manager.api, deployment, signal, { asDeclared: true }) };
   });
   if (inventory) reportData(inventory, context);
   await removeAbandonedNetworks(name, before.services, run, onManager, context);
+  // `kept` has the stack's releases, including this one. After the first release, there is no earlier one to clean up.
   if (kept.length > 1)
     await cleanUpNodes(
       { stack: name, dropped, tasks: before.tasks, policies: deployment.data.policies },

@@ -143,7 +143,10 @@ function changesMeshPorts(before: ServiceModel | undefined, after: ServiceModel)
   return hasTasks && replacesMeshPorts(before?.ports ?? [], after.ports);
 }
 
-/** Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built. */
+/**
+ * Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built.
+ * It has only the services that are both deployed and still declared.
+ */
 export function knownModel(
   { model }: PreviewInputs<StackInputs>,
   { inputs: { model: deployed } }: Before,

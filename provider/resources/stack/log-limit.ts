@@ -61,8 +61,10 @@ async function readLogging(
     Promise.all([api.nodes({}, { signal }), api.swarmInspect({ signal })]),
   );
   if (swarm.Spec.TaskDefaults?.LogDriver) return 'configured';
+  // An entry that an interrupted join has left behind has no machine to ask.
   const nodes = listed.filter((node) => !isStaleJoin(node));
   if (!nodes.every(isReady)) return 'unknown';
+  // The only node is the manager, which has answered already.
   if (nodes.length === 1) return 'unlimited';
   const askNode = (node: ApiNode): Promise<EngineLogging> =>
     ask((limited) => machineOf(run, node, { ...context, signal: limited }));

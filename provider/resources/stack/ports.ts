@@ -176,6 +176,7 @@ function mayClose(filter: FilterState, port: ServicePort, isProxied: boolean): b
   // A port that docker-proxy serves must be listed in the filter, or it stays open for IPv6. For any other port, it is
   // enough that no rule opens it.
   if (isListed || isProxied || port.mode === 'host') return isListed;
+  // The filter doesn't know that this port is for loopback, and treats it like any other.
   return sourcesOf({ ...port, loopback: undefined }, filter.rules).length === 0;
 }
 

@@ -86,6 +86,7 @@ export async function requestOf(
   });
   const interim = interimPlanOf(completeSpecs, { found: runningStack, current }, swarm, run);
   const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
+  // Keeps the keys of the volumes readable in messages, even if they are part of a secret that is masked.
   context.reveal?.(mounts.map(({ key }) => key));
   const external = mounts.filter(({ key }) => model.volumes[key]?.external).map(({ volume }) => volume);
   // These services keep a new image that is slow to start on their data, as the compose file asks for no rollback.
@@ -157,6 +158,7 @@ function isChanged(network: ApiNetwork, { name, model, deployed }: Deployment): 
   const isWanted = networksOf(model, name).own.some(({ Name }) => Name === network.Name);
   const before = deployed[networkKey(network)];
   if (!isWanted || before === undefined || stackOf(network) !== name) return false;
+  // Subnets are only compared if the compose file has chosen them. Only then does the stored fingerprint have them.
   return !isSame(before, fingerprintNetwork(network, before.subnets !== undefined));
 }
 

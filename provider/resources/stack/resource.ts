@@ -112,6 +112,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const derived = {
       model: model as unknown as PropertyMap,
       replicas: declaredReplicas(model, parsed.secretPaths),
+      // The ids of the program's lists of stacks only serve this run, so the input isn't stored.
       lists: undefined,
       guest: this.run.guests.nameIn(urn),
       application: this.run.guests.declared?.application,

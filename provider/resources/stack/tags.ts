@@ -128,6 +128,7 @@ export function storageIn(stack: string, { volumes }: StackModel, service: Servi
 
 function usersOfTags(model: StackModel): TagUsers[] {
   const { services } = model;
+  // The stack's name is only the prefix of the volumes' names, so any name will do for counting them.
   const hasData = (service: ServiceModel): boolean => storageIn('any', model, service).length > 0;
   const sorted = Object.entries(services).sort(([one], [other]) => (one < other ? -1 : 1));
   return [...grouped(sorted, ([, { image }]) => normalImage(image))].map(([tag, users]) => ({

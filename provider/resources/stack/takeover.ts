@@ -34,6 +34,8 @@ export async function takeOverStack(
   if (!isContinued) {
     const running = await run.access.onManager(swarm, context, (manager) => readSwarmState(manager, context));
     const configDigests = mapValues(configs, (content) => digestOf(content));
+    // `isOwn`: this environment has deployed the stack, and lost its state since. New names of secrets are no harm
+    // then.
     const harms = stackHarms({ name, model, configDigests, isOwn: firstContact.isOwnSwarm }, running);
     assertHarmless(harms, `the stack ${name} was not changed`, context);
   }

@@ -87,6 +87,7 @@ export class GuestGuard {
 
     const holders = new Holders(owner, records, await onManager(({ api }) => api.services({}, { signal })));
     const { intent } = firstContact;
+    // `offered` has the keys of the owner's environment file that guests may need, such as `https`.
     const refusal = intent && missingOwnerKey(records, intent.offered, agreements);
     if (refusal) throw refusal;
     const { declared } = guests;

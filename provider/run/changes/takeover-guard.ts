@@ -36,8 +36,12 @@ export function withTakeoverGuard(
     },
     delete: async (old, context) => {
       const object = objectOf(resource, old.inputs, old.outputs);
+      // With a successor, the deletion completes a replacement, as when it ends a port filter's old rules. So it has to
+      // run.
       if (object === undefined || resource.hasSuccessor?.(old.inputs)) return resource.delete(old, context);
       const fate = await objects.release(resource, context.urn, object);
+      // The program has returned to an older resource, whose state lacks what this one has changed. Only a refresh
+      // finds that.
       if (fate === 'taken back' && !isRefreshed) throw staleStateError(context.urn);
       if (fate !== 'removed') {
         context.info(TAKEN_OVER);

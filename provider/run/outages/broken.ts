@@ -45,6 +45,7 @@ export async function unlessBroken<T>(
     if (!fault && !(error instanceof StepError)) throw error;
     fault ??= await finalFault(run, machine, context);
     const failure = fault ? new Failure({ subject: name, cause: fault.cause, fix: fault.fix }) : (error as StepError);
+    // The 0 asks for a new node list instead of a cached one, as the node may have come back meanwhile.
     const node = await run.downNodes.nodeOf(name, context, 0);
     if (node?.Status.State !== 'down') throw failure;
     warnOfUnreachable(run, name, failure.message, consequence, context);
@@ -100,6 +101,7 @@ async function faultsOf(
 ): Promise<Fault[]> {
   const entries = await downNodes.byMachine({ signal });
   const entry = entries.get(name.toLowerCase());
+  // `role` only counts if the swarm lists no entry for the machine.
   const examined = { name, connection, address: entry ? addressOf(entry) : '', role: 'worker' };
   const otherManagers = managers.filter((one) => one.name !== name).map((manager) => ({ ...manager, role: 'manager' }));
   const logIn = (one: MachineEndpoint) => access.ssh(one, { signal, status: () => undefined, mayBeDown: true });

@@ -161,6 +161,7 @@ export class RenameGuard {
     const records = await readRecords(this.managerOf(inputs, context), context.signal);
     if (replaced.every((stack) => records.has(stack))) return [];
     const lost = await this.stored.lost(context.urn).catch(unlessAllowed(inputs.name, context));
+    // A volume with a device, as on NFS, is left out: its options say where its data is, and not its name.
     return replaced.flatMap((stack) =>
       Object.entries(ownValue(lost, stack) ?? {}).flatMap(([service, { mounts = [], data }]) =>
         mounts
@@ -223,6 +224,7 @@ export class RenameGuard {
   private isDeclared({ Spec }: { Spec: Pick<ServiceSpec, 'Name' | 'Labels'> }): boolean {
     const stack = stackOf(Spec) ?? '';
     const outline = ownValue(this.declared, stack);
+    // `null` stands for a declared stack whose services are unknown.
     return outline === null || Object.hasOwn(outline ?? {}, nameInStack(stack, Spec));
   }
 
@@ -319,6 +321,7 @@ export class RenameGuard {
     const unreadNodes = nodes.filter(({ ID }) => !reader.disks.has(ID));
     const filledOn = (mount: ServiceMount): ApiNode[] =>
       nodes.filter((node) => !unreadNodes.includes(node) && mayHaveFiles(placeOf(mount), reader.disks.get(node.ID)));
+    // The nodes weren't asked for unnamed volumes. So a mount counts as having data if the record has one at its path.
     const unnamed = records.flatMap(({ entries }) => entries).filter(({ kind }) => kind === 'unnamed');
     const mayHaveData = (mount: ServiceMount): boolean =>
       filledOn(mount).length > 0 ||
@@ -330,6 +333,7 @@ export class RenameGuard {
       const live = liveNodes(mount.volume, snapshot);
       return filledOn(mount).some((node) => live.length === 0 || live.includes(node));
     };
+    // A service that keeps its name is left to operations/data/guard.ts.
     const losses = switches.filter(({ from, to }) => !isSameService(from, to) && mayHaveData(from) && !isFilled(to));
     if (losses.length > 0) {
       revealNames(losses, context);

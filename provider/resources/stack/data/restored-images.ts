@@ -33,6 +33,7 @@ export async function restoredImages(
   const images = new Map<string, string>();
   // Any version of the proxy can read its certificates.
   if (restored.length === 0 || isHttpsStack(stack)) return images;
+  // The digests that the services had in the lost swarm, for backups that don't name their image.
   const { digests } = restoreRequest(environmentOf(context.urn)) ?? {};
   const refusals: Cause[] = [];
   for (const [key, service] of Object.entries(model.services).filter(([name]) => services.includes(name))) {

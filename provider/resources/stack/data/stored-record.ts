@@ -47,6 +47,7 @@ export function recordChanges(
   agreements: Agreements,
 ): Diff['changes'] {
   const options = valueDiff('backup', old.inputs.backup, news.backup);
+  // `needsSurvey` is never stored, so Pulumi gets the change under `format`, the number of the state's format.
   if (old.outputs.needsSurvey) return { ...options, format: { kind: 'add', input: false } };
   if (old.outputs.isRecordMissing || idleServicesToAccept(old, agreements).length > 0)
     return { ...options, data: { kind: 'update', input: false } };
@@ -77,6 +78,7 @@ export function idleServicesToAccept(old: ExistingStack, agreements: Agreements)
 export function changesOtherPolicies(old: ExistingStack, news: Pick<StackInputs, 'volumes' | 'mounts'>): boolean {
   const { name, model } = old.inputs;
   const [before, after] = [policiesOf(old.inputs), policiesOf({ ...news, name })];
+  // The volumes that stand for folders of the project, such as `shop_folder-uploads` for `./uploads`.
   const generatedVolumes = Object.keys({ ...before, ...after }).filter((volume) =>
     volume.startsWith(`${name}_${dataVolumeKey('.')}-`),
   );
@@ -86,6 +88,7 @@ export function changesOtherPolicies(old: ExistingStack, news: Pick<StackInputs,
     .map(({ source = '' }) => normalPath(source))
     .filter((folder) => !isOfSystem(folder));
   const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
+  // The volumes whose options say where their data is, as for NFS.
   const withDevice = mounts.filter(({ hasDevice }) => hasDevice).map(({ volume }) => volume);
   const recorded = storedEntries(old).map(({ source }) => source);
 

@@ -73,6 +73,7 @@ async function pinInPlace(
   context: OperationContext,
 ): Promise<void> {
   const { services, disks, record } = inventory;
+  // Labels each spec with the other storage that keeps it on its node, such as a folder on the node's own disk.
   const specs = services.map(({ Spec }) => withNodeStorage(Spec, findNodeStorage(Spec, inventory)));
   const copies = new Map([...disks].map(([id, { volumes }]) => [id, volumes]));
   const { placements } = planPins({ name: record.stack, specs, policies: record.policies, disks }, swarm, copies);

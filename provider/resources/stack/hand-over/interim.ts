@@ -45,6 +45,7 @@ export function interimPlanOf(
   swarm: SwarmSnapshot,
   { firstContact: { declaredStacks: stacks, declaredRoutes: declared = [] } }: RunParts<'firstContact'>,
 ): InterimPlan {
+  // The program declares no site, so there is no proxy to wait for.
   if (declared.length === 0) return { specs, services: [] };
   // Routes only count as served if a proxy runs. The proxy's service may exist without one, as it stays for its logs
   // after a failed first release.

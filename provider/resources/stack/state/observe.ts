@@ -45,7 +45,8 @@ export async function observeStack(
     ...services.map(({ Spec }) => [nameInStack(name, Spec), declaredPrint(Spec, networkNames)] as const),
     ...ownNetworks.flatMap(({ Name, IPAM }) => {
       const network = networks.find((one) => one.Name === Name);
-      return network ? [[networkKey(network), fingerprintNetwork(network, IPAM !== undefined)] as const] : [];
+      const hasChosenSubnets = IPAM !== undefined;
+      return network ? [[networkKey(network), fingerprintNetwork(network, hasChosenSubnets)] as const] : [];
     }),
   ];
   return Object.fromEntries(prints.sort(([one], [other]) => (one < other ? -1 : 1)));

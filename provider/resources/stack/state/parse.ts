@@ -24,7 +24,7 @@ export type Declared = Omit<DeclaredCompose, 'compose'> & Pick<StackInputs, 'com
 export interface ParsedStackInputs {
   /** Undefined if there are problems. */
   model?: WithUnknowns<StackModel>;
-  /** The model with placeholders for unknown values, and a function that tells whether an entry contains any. */
+  /** The model with placeholders for unknown values, and a test for entries that are unknown as a whole. */
   complete?: { model: StackModel; isUnknown(section: string, key: string): boolean };
   problems: ComposeProblem[];
   warnings: ComposeProblem[];
@@ -70,6 +70,7 @@ export function parseDeclared(
   const secretModelPaths = modelPathsOfSecrets(namesAt(secretPaths, declared), parsed);
   const servicesWithSites = declared.sites === UNKNOWN ? [] : Object.keys(declared.sites ?? {});
   const final = getResolved(declared.startFirst) ? withStartFirst(model, servicesWithSites) : model;
+  // True if an entry such as `secrets.token` is unknown as a whole. An unknown value inside it doesn't count.
   const isUnknown = (section: string, key: string): boolean =>
     unknownModelPaths.some((modelPath) => modelPath.length <= 2 && overlap(modelPath, [section, key]));
   return {

@@ -35,6 +35,7 @@ export async function refreshStack(
     outputs.deployed && storedEntries(stored).length > 0
       ? { ...stored, outputs: { ...stored.outputs, observed: {}, isLost } }
       : undefined;
+  // The stack's swarm is gone, as an earlier refresh has found, or the managers say now.
   if (outputs.isLost ?? (await access.hasEnded(found.inputs, context))) return keptForItsData(true);
   const manager = await access.liveManager(found.inputs, context);
   const [running, { rolledBackTo }, records] = await Promise.all([
