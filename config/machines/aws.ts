@@ -88,7 +88,6 @@ export const AWS_PREFLIGHT: Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint
 export function exampleProblems({ nodes: [first] }: Pick<ParsedEnvironment, 'nodes'>): Problem[] {
   if (first?.machine.kind !== 'aws' || !first.machine.network.publicAddresses) return [];
   const usable = first.machine.network.sshFrom.filter((network) => reachesMachines(network, true));
-  // `usable` can only be empty with `sshFromAnywhere`. Without that, `sshProblems` has refused such a list.
   if (!usable.flatMap((network) => parseNetwork(network) ?? []).every(isExample)) return [];
   const message =
     `${usable.join(', ')} is an example, from which no computer can log in; replace it by the public address of this ` +
@@ -109,12 +108,12 @@ function unsupportedLogin(path: string): Problem {
 }
 
 function sshProblems({ sshFrom, sshFromAnywhere, publicAddresses }: AwsMachines): Problem[] {
-  if (sshFromAnywhere) return [];
   if (!sshFrom.some((network) => reachesMachines(network, publicAddresses))) {
     const kind = publicAddresses ? 'public IPv4' : 'IPv4';
     const message = `must contain a network with ${kind} addresses, from which this computer can reach the machines`;
     return [{ path: 'machines.sshFrom', message }];
   }
+  if (sshFromAnywhere) return [];
   return sshFrom.flatMap((network, index) => {
     if (!isMostOfTheWorld(network)) return [];
     const message = `${network} allows SSH from most of the internet; set your own network, or confirm with sshFromAnywhere: true`;

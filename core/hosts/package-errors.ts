@@ -31,13 +31,13 @@ interface OutputPatterns {
 
 // Besides the words of apt and dnf, the patterns match two messages of this project's scripts: "has version"
 // (install-wanted.sh) and "repair would remove" (package-manager.sh).
-const NOT_OFFERED = /has version|in no repository|Unable to locate|no installation candidate/;
+const NOT_OFFERED = /has version|Unable to locate|no installation candidate/;
 /** Root causes that may be printed after the errors that they led to. */
 const LATE_REASON = /repair would remove|No space left|enough free space|needs? .*space/;
 
 const PATTERNS: Record<PackageManager, OutputPatterns> = {
   apt: {
-    error: /^E: |^dpkg: error|No space left|has version|in no repository/,
+    error: /^E: |^dpkg: error|No space left|has version/,
     problems: [
       ['listedTwice', /Conflicting values set for option/],
       ['brokenDependencies', /repair would remove/],

@@ -1,9 +1,8 @@
-import { type PortCheck } from '../../core/settings/values';
+import { type PortCheck, type MemberHost } from '../../core/settings/values';
 import { type Unknown } from '../../core/state/values';
 import { type VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { allowsKeepalive } from '../../core/swarm/services/keepalive';
-import { type MemberHost } from '../resources/host/member';
 
 /** The inputs of Preflight that other resources need. */
 interface Declaration {

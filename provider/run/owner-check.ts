@@ -52,6 +52,7 @@ export function callerOf({ urn, agreements }: OperationContext): Caller {
 function isStrayStack({ checked }: RunParts<'checked'>, { round }: PropertyMap, { urn }: OperationContext): boolean {
   if (!/:(Stack|Scheduler)$/.test(typeOf(urn))) return false;
   // A stack only has the input `round` if its `clusterId` comes from a Swarm of the same program.
+  // `isUpdate` is only set once this run has checked a resource of the swarm itself, such as a node.
   const programHasSwarm = isOfEnvironment(urn) || round !== undefined || checked.isUpdate;
   return !programHasSwarm;
 }

@@ -115,6 +115,11 @@ function findMissingData(task: NextTask, inventory: Inventory): MissingData[] {
   return [...own, ...ofRemoved.filter(({ entry }) => isStillMounted(entry, next))];
 }
 
+/** True if a service starts without some of its data. With the reason `target` it keeps its volume, at another path. */
+export function startsEmpty(service: string, losses: readonly Loss[]): boolean {
+  return losses.some(({ entry, reason }) => entry.service === service && reason !== 'target');
+}
+
 /** Keeps one loss for each service, volume or folder, and reason. */
 export function oncePerSource<One extends Loss>(losses: readonly One[]): One[] {
   const isSame = (one: Loss, other: Loss): boolean =>

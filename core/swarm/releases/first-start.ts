@@ -5,6 +5,7 @@
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { type HealthFault, wasKilled } from '../causes/container';
 import { type Inventory, mountedData } from '../data/inventory';
+import { startsEmpty } from '../data/judge';
 import { runsClient, suggestsDatabase } from '../data/paths';
 import type { DataPlan } from '../data/plan';
 import { isScheduled } from '../schedules/marks';
@@ -42,11 +43,8 @@ export function findFirstStarts(
   };
   const added = plan.specs.filter((spec) => !hasWorked(spec));
   const mayNeedSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
-  // A loss with the reason `target` doesn't count: the service keeps its volume, but at another path.
-  const startsEmpty = ({ Name }: ServiceSpec): boolean =>
-    plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
   return plan.specs
-    .filter((spec) => (mayNeedSetUp && added.includes(spec)) || startsEmpty(spec))
+    .filter((spec) => (mayNeedSetUp && added.includes(spec)) || startsEmpty(spec.Name, plan.losses))
     .map(({ Name }) => Name);
 }
 

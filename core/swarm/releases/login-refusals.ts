@@ -7,6 +7,7 @@ import { commandLine, page } from '../../command-line';
 import type { ServiceSpec } from '../../docker/types';
 import { withFix } from '../../errors';
 import { quote } from '../../ssh/shell';
+import { startsEmpty } from '../data/judge';
 import type { Notice, Ruling, StackData } from '../data/refusals';
 import { serviceNamed } from '../snapshot';
 import {
@@ -38,8 +39,7 @@ export function findLoginsToTry({ plan, inventory }: StackData): LoginToTry[] {
   const logins: LoginToTry[] = [];
   for (const spec of plan.specs) {
     const running = serviceNamed(spec.Name, inventory);
-    const startsEmpty = plan.losses.some(({ entry }) => entry.service === spec.Name);
-    if (!running || startsEmpty || databaseFolders(spec, inventory).length === 0) continue;
+    if (!running || startsEmpty(spec.Name, plan.losses) || databaseFolders(spec, inventory).length === 0) continue;
     for (const login of changedLogins(settingsOf(running.Spec), settingsOf(spec)))
       logins.push({ ...login, service: spec.Name });
   }

@@ -29,12 +29,16 @@ export function answeringPorts(spec: ServiceSpec, listeners: readonly Listener[]
     .map(portId);
 }
 
-/** Leaves out the ports that are known to have answered up to a release. */
+/**
+ * Leaves out the ports that are known to have answered up to a release: those that it has published, and hasn't listed
+ * in `unusedPorts` as silent. Nothing is known without a release, or if its version didn't write that list.
+ */
 export function neverAnswered(ports: readonly ServicePort[], release: Release | undefined): ServicePort[] {
   if (!release?.unusedPorts) return [...ports];
   const { services, unusedPorts } = release;
   const released = tcpPortsOf(services).map(portId);
-  return ports.filter((port) => !isAmong(port, released) || isAmong(port, unusedPorts));
+  const hasAnswered = (port: ServicePort): boolean => isAmong(port, released) && !isAmong(port, unusedPorts);
+  return ports.filter((port) => !hasAnswered(port));
 }
 
 /** Lists the ids of the ports that need not answer in the release after `current`. */

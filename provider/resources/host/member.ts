@@ -4,11 +4,11 @@
  * there may be many hosts, and a host is updated when its digest changes.
  */
 import { createHash } from 'node:crypto';
+import { type MemberHost } from '../../../core/settings/values';
 import { containsUnknown, UNKNOWN, type Unknown } from '../../../core/state/values';
 import { type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
 import { type FoundMachine, type PreflightMachine } from '../preflight/properties';
-import { type MemberHost } from './member';
 import { type HostInputs } from './properties';
 
 /**
@@ -101,5 +101,3 @@ function neededDataOf(
 export function digestOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 }
-
-export type { MemberHost } from '../../../core/settings/values';

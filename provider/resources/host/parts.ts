@@ -7,7 +7,7 @@ import { activeFirewallsScript, FIREWALLD_PRIORITY, rulesFor, UFW_COMMENT } from
 import { type HostScript } from '../../../core/hosts/script';
 import { type DockerDisk } from '../../../core/hosts/settings';
 import { DATA_PATH_PORT } from '../../../core/settings/cluster';
-import { type OpenSwarmPorts } from '../../../core/settings/values';
+import { type OpenSwarmPorts, type MemberHost } from '../../../core/settings/values';
 import ownConnection from '../../../core/ssh/own-connection.sh';
 import { iptablesRules, nftablesRules, type FirewallRules } from './firewall-rules';
 import inspectDisk from './inspect/docker-disk.sh';
@@ -22,7 +22,6 @@ import inspectPackages from './inspect/packages.sh';
 import inspectCertificates from './inspect/registry-certificates.sh';
 import inspectSshKeys from './inspect/ssh-keys.sh';
 import { kernelModules, kernelParameters, swarmModules, swarmParameters } from './kernel';
-import { type MemberHost } from './member';
 import { nfs, noNfs } from './nfs';
 import { packages } from './packages';
 import { type HostInputs, type PartName } from './properties';

@@ -1,7 +1,6 @@
 /** The script that lets users log in from each host to every other one over SSH (`sshKeys`). */
 import { type HostScript } from '../../../core/hosts/script';
-import { type UserKey } from '../../../core/settings/values';
-import { type MemberHost } from './member';
+import { type UserKey, type MemberHost } from '../../../core/settings/values';
 import script from './scripts/ssh-keys.sh';
 import pathsScript from './scripts/ssh-paths.sh';
 

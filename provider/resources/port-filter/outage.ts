@@ -18,6 +18,7 @@ export function portsLeftOpen(applied: FilterState, wanted: FilterState, isProxi
     const own = listed.get(portName(port));
     // A port that docker-proxy serves stays open for IPv6 unless the filter lists its number.
     if (!own && (isProxied || port.mode === 'host')) return 'anybody';
+    // A port that is newly bound to 127.0.0.1 isn't closed by the applied filter, so that filter's `loopback` counts.
     return sourcesOf({ ...port, loopback: own?.loopback }, applied.rules);
   };
   return wanted.ports.filter((port) => {
@@ -46,6 +47,7 @@ export async function assertCanWait(
       `bring ${machine} back, or take it out of the environment file in a run of its own; ` +
       'or remove the port from its compose file for now, as `tunnel` also reaches unpublished ports',
   });
+  // Nothing was changed, so the next run needs no refresh.
   run.failures.recordContained(context.urn, refusal);
   if (run.notices.isFirstTime(refusal.message)) throw refusal;
   throw new StepError({

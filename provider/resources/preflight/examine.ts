@@ -198,6 +198,7 @@ export function addressForCheck(
   address: string,
   host: string,
 ): string | undefined {
+  // With `comesTo`, `connection.host` is the host that the machine will have after it has got its static address.
   if (!comesTo || host === connection.host) return address;
   return isInNetwork(host, { address, prefix: comesTo.prefixLength }) ? host : undefined;
 }
@@ -218,6 +219,7 @@ function unreachableFinding(
   const { step, cause, code = 'failed', fix: knownFix } = failureFieldsOf(error);
   const isDown = UNREACHABLE_CODES.includes(code);
   const fix = knownFix ?? `${isDown ? 'start the machine' : 'correct this on the machine'}, then run it again`;
+  // A stopped instance on AWS has no public address, so its host is empty, and a hint about firewalls would mislead.
   const hint = code === 'unreachable' && connection.host !== '' ? settings.unreachableHint : undefined;
   return {
     subject: name,

@@ -27,6 +27,12 @@ it.each(['192.0.2.0/24', '198.51.100.8/29', '203.0.113.7/32'])(
   },
 );
 
+it('a private network alone in sshFrom is refused, also with sshFromAnywhere', async () => {
+  await expect(deploy({ sshFrom: ['10.0.0.0/16'], sshFromAnywhere: true })).rejects.toThrow(
+    'machines.sshFrom: must contain a network with public IPv4 addresses',
+  );
+});
+
 it('an example beside a real network in sshFrom is accepted, and the preflight names sshFrom after five minutes', async () => {
   const { inputs } = (await deploy({ sshFrom: ['203.0.113.7/32', '11.0.0.7/32'] })).get('Preflight shop');
   expect(inputs.bootSeconds).toBe(300);

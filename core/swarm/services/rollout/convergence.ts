@@ -96,7 +96,7 @@ export interface ServiceConvergence {
   early: boolean;
   /** True if its tasks run, but don't listen or answer. */
   isServerFault?: true;
-  /** True if it has only failed because the deployment's time limit has passed. */
+  /** True if it has failed without a crash: its time limit has passed, or its health check lacks a program. */
   isOverdue?: true;
 }
 

@@ -87,7 +87,7 @@ export class Interims implements PortLender {
     private readonly context: OperationContext,
   ) {}
 
-  /** Frees the interim ports that these services of a stack publish. */
+  /** Takes interim ports away from other stacks, if the given services of `stack` are about to publish them. */
   async take(stack: string, specs: readonly ServiceSpec[]): Promise<void> {
     if (!specs.some(({ EndpointSpec }) => EndpointSpec?.Ports?.length)) return;
     // Interim services are left out here: the release removes them itself, as predecessors (predecessors.ts).
@@ -139,6 +139,7 @@ export class Interims implements PortLender {
   /** Changes the ports of a service. That is done as a restart, as swarm replaces the tasks for it. */
   private async change(spec: ServiceSpec, change: (now: ServiceSpec) => ServiceSpec): Promise<void> {
     const stack = stackOf(spec) ?? '';
+    // A stack that Pulumi hasn't checked yet is restarted with the default limits, and without its registry logins.
     const settings = this.run.stacks.settingsSoFar.get(stack);
     const restart = { stack, names: [spec.Name], registries: settings?.registries, limits: settings, change };
     await restartServices(restart, this.access, this.context).catch((error: unknown) => {

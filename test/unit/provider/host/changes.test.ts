@@ -1,11 +1,11 @@
 /** What the provider decides of a host without any contact to its machine. */
 import * as fc from 'fast-check';
-import { type HostFirewall } from '../../../../core/settings/values';
+import { type HostFirewall, type MemberHost } from '../../../../core/settings/values';
 import { UNKNOWN } from '../../../../core/state/values';
 import { hostFailures } from '../../../../provider/resources/host/check';
 import { describeHost } from '../../../../provider/resources/host/describe';
 import { hostChanges } from '../../../../provider/resources/host/diff';
-import { otherHostsDigest, type MemberHost } from '../../../../provider/resources/host/member';
+import { otherHostsDigest } from '../../../../provider/resources/host/member';
 import { type HostOutputs, type HostPartInputs } from '../../../../provider/resources/host/properties';
 import { failureIn } from '../../../../provider/resources/host/set-up';
 
