@@ -74,6 +74,14 @@ describe('a new POSTGRES_PASSWORD', () => {
     expect(warnings().join()).not.toContain('POSTGRES_PASSWORD');
   });
 
+  it('is refused although another volume gets a new target', async () => {
+    data.db = { ...data.db, volumes: [`data:${PGDATA}`, 'logs:/archive'] };
+    await up('first-word');
+    data.write('/archive');
+    data.db = { ...data.db, volumes: [`data:${PGDATA}`, 'logs:/wal'] };
+    expect(await data.refusal(() => up('second-word'))).toContain('app_db doesn’t accept the new POSTGRES_PASSWORD');
+  });
+
   it('keeps a rollback from bringing the old password back', async () => {
     setLogins({ shop: 'second-word' });
     await up('second-word');
