@@ -154,7 +154,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   ): Promise<{ id: string; outputs: PortFilterOutputs }> {
     const { name } = inputs;
     const id = `${name}/${filterId(inputs)}`;
-    const predecessor = this.replaced.get(name) ?? (await this.moves.predecessorOf(inputs, context.urn));
+    const predecessor = this.replaced.get(name) ?? (await this.settingsBeforeMove(inputs, context));
     const pending = await this.postpone(inputs, predecessor ?? NO_FILTER, context);
     if (pending) return { id, outputs: pending };
     const ssh = await this.run.access.ssh(inputs, context);
@@ -236,6 +236,15 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
 
   secretOutputs(): ReadonlySet<PropertyPath> {
     return new Set();
+  }
+
+  /** Returns the machine's settings from before its environment has moved, if they have to stay in force for now. */
+  private async settingsBeforeMove(
+    inputs: PortFilterInputs,
+    { urn }: OperationContext,
+  ): Promise<FilterState | undefined> {
+    const old = await this.moves.predecessorOf(inputs, urn);
+    return old && needsTransition({ name: inputs.name, ...old }, inputs) ? old : undefined;
   }
 
   /** Returns the filter that the program has for the machine of an old filter. */

@@ -101,10 +101,11 @@ describe('a move', () => {
     swarm.variables.SWARM_ALLOW_TAKEOVER = 'prod';
     await begin();
     delete swarm.variables.SWARM_ALLOW_TAKEOVER;
-    expect(swarm.openAmong(8081, 8082)).toEqual([8082]);
+    expect(swarm.openAmong(8081, 8082)).toEqual([8081, 8082]);
     await swarm.configure();
     await expect(swarm.run('up', {})).rejects.toThrow(/was taken back.*\n.*--refresh/);
     await swarm.run('up', {}, '--refresh');
+    expect(swarm.openAmong(8081, 8082)).toEqual([8081]);
     swarm.expectRunning();
     await swarm.expectUnchanged();
   });
