@@ -50,7 +50,7 @@ export class SettingsFile {
     const others = environmentsAmong(readdirSync(this.folder)).sort();
     throw new Failure({
       cause: `there is no environment '${this.environment}' (no file ${this.name})`,
-      fix: `use one of: ${others.join(' ')}; or create that file`,
+      fix: others.length > 0 ? `use one of: ${others.join(' ')}; or create that file` : 'create that file',
     });
   }
 

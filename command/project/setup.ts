@@ -10,7 +10,7 @@ import { type CommandTarget, environmentCommand, targetOf } from '../target';
 import { runProgram } from '../terminal/process';
 import { type CommandSettings } from './settings-file';
 import { requireLabSupport } from './lab';
-import type { Project } from './project';
+import { Project } from './project';
 import { pulumiHome } from './pulumi/settings';
 
 const AWS_PLUGIN = 'pulumi-resource-aws';
@@ -20,6 +20,12 @@ export function addSetup(program: Command): void {
   environmentCommand(program, 'setup', 'only install what an environment needs on this computer, as `up` does')
     .option('--check', 'install nothing, but fail if this computer cannot run its machines')
     .action(async (name: string | undefined, { check }: { check?: true }) => {
+      const project = Project.find();
+      // A program with its own settings has no environment file, and needs only Pulumi.
+      if (name === undefined && project.environments.length === 0) {
+        if (!check) await project.setUp();
+        return;
+      }
       const target = targetOf(name);
       const settings = target.project.fileOf(target.environment).settings;
       if (!check) await prepareComputer(target, settings);

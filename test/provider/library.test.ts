@@ -1,5 +1,5 @@
 /** The packed package as a library: programs of a user's own, the examples among them, run by plain Pulumi. */
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { Installation, type Result } from '../support/installation';
 import { projectRoot } from '../support/plugin';
@@ -55,6 +55,12 @@ beforeAll(async () => {
 });
 afterAll(() => {
   installation.remove();
+});
+
+it('setup installs Pulumi for a project without an environment file', async () => {
+  writeFileSync(path.join(installation.folder, 'Pulumi.yaml'), 'name: own\nruntime: nodejs\n');
+  expect(await installation.command(['setup'])).toMatchObject({ status: 0 });
+  expect((await installation.command(['setup', 'production'])).text).toContain('fix: create that file');
 });
 
 it('the types accept the programs in the manual of the last release', async () => {
