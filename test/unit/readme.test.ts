@@ -88,6 +88,18 @@ it('the owner and its guest are those of examples/guests, and deploy the site', 
   expect(await mocks.resolve(endpoints)).toEqual({ shop: { web: ['https://shop.example.org/'] } });
 });
 
+it('the visualizer’s README adds it to a program, with its receiver', async () => {
+  const block = readmeBlock('const folder', 'stacks/visualizer/visualizer/README.md');
+  const args = JSON.stringify(settingsIn(example('# Pulumi.production.yaml')));
+  const imports = `import * as pulumi from '@pulumi/pulumi'; import { Environment } from 'pulumi-swarm';`;
+  const text = `${imports} const args = ${args}; ${block.replace('node_modules/pulumi-swarm', path.join(__dirname, '../..'))}`;
+  const mocks = new testing.SwarmMocks();
+  const modules = { 'pulumi-swarm': () => library, '@pulumi/pulumi': () => pulumi };
+  await mocks.run(() => runText(text, modules), { config: { ntfyUrl: 'https://ntfy.example.org/swarm' } });
+  expect(mocks.services('visualizer').visualizer?.secrets).toMatchObject([{ source: 'ntfy-url' }]);
+  expect(mocks.warnings()).toEqual([]);
+});
+
 describe('the test with mocks, on a computer without an SSH key:', () => {
   const keyFile = (): string => path.join(process.env.HOME ?? '', '.ssh/id_ed25519');
   beforeEach(() => {
