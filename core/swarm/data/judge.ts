@@ -237,8 +237,8 @@ function unlessHarmless(loss: LeftData, comparison: Comparison): LeftData | unde
 }
 
 /**
- * Judges a volume that is mounted at another path. That is a loss if the service keeps its image name and its settings, as
- * nothing then tells the program of the path. Any change of those may tell it, and so gets only a warning.
+ * Judges a volume that is mounted at another path. That is a loss if the service keeps its image name and its
+ * settings, as nothing then tells the program of the path. Any change of those may tell it, and so only gets a warning.
  */
 function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | undefined): LeftData {
   const settingsOf = ({ Labels, TaskTemplate: { ContainerSpec: container } }: ServiceSpec): string =>

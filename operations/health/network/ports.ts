@@ -39,7 +39,8 @@ export interface PortStatus {
 
 /**
  * Says who may reach each port, also those of services that the environment doesn't declare.
- * @param declared the stacks of the state. They have the same rules, but a stack whose release has failed keeps the old ones
+ * @param declared the stacks of the state. They have the same rules, except that a stack whose release has failed keeps
+ * the old rules
  * @param localPorts the ports of 127.0.0.1 that lead to published TCP ports. Default: none
  */
 export function portStatuses(

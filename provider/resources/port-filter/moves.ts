@@ -1,7 +1,7 @@
 /**
- * Connects the old and the new filter of a machine when its environment moves without an alias. Pulumi doesn't know that
- * one follows the other: it creates the new resource in one provider process, and deletes the old resource in another.
- * As in a replacement, the new filter needs the old settings, and the deletion needs the new ones.
+ * Connects the old and the new filter of a machine when its environment moves without an alias. Pulumi doesn't know
+ * that one follows the other: it creates the new resource in one provider process, and deletes the old resource in
+ * another. As in a replacement, the new filter needs the old settings, and the deletion needs the new ones.
  */
 import { type PortFilterInputs } from '../../../core/settings/values';
 import { withoutConnectionLines } from '../../../core/state/connection-encoding';
@@ -42,8 +42,8 @@ export class FilterMoves {
   }
 
   /**
-   * Returns the settings of the machine's newest filter that the state has under another URN. Returns undefined if there is
-   * none, or if its settings are secret and so can't be read.
+   * Returns the settings of the machine's newest filter that the state has under another URN. Returns undefined if
+   * there is none, or if its settings are secret and so can't be read.
    * @param urn of the new filter
    */
   async predecessorOf(machine: FilteredMachine, urn: string): Promise<FilterState | undefined> {
