@@ -213,7 +213,7 @@ it('a rule opens a port to its sources only, and a preview calls out what become
 });
 
 it('without a firewall, all ports answer but that on loopback, and the open registry gets a warning', async () => {
-  set(['hosts'], undefined);
+  set(['hosts'], { firewall: false });
   let text = '';
   expect(await stranger.scanDuring(2, async () => (text = await command('up')))).not.toContain('6379/tcp');
   expect(text).toContain('anybody can pull and push images at port 5000/tcp of registry_registry');
