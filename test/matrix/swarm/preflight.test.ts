@@ -13,8 +13,13 @@ describe('the preflight of a swarm of five', () => {
   const nodes = new Map<string, SimulatedNode>();
   let environment: Environment;
 
+  // With a firewall, each change of the nodes logs in to all machines, which would hide the logins of preflight.
+  const settings = (): object => ({
+    ...simulatedEnvironment(lan.machines, key.path, nodes),
+    hosts: { firewall: false },
+  });
   const up = (): Promise<Outcome> => {
-    environment.configure(simulatedEnvironment(lan.machines, key.path, nodes));
+    environment.configure(settings());
     return environment.up();
   };
   /** Columns are filled up with spaces, and what is too long for one goes on below. */
@@ -25,7 +30,7 @@ describe('the preflight of a swarm of five', () => {
     simulation.addMachines(6);
     for (const name of ['n1', 'n2', 'n3', 'n4', 'n5']) nodes.set(name, { role: name === 'n1' ? 'manager' : 'worker' });
     await lan.connect();
-    environment = await createEnvironment('e2e-preflight', simulatedEnvironment(lan.machines, key.path, nodes));
+    environment = await createEnvironment('e2e-preflight', settings());
   });
 
   it('lists all problems in one table, and changes no machine', async () => {
@@ -85,11 +90,12 @@ describe('the preflight of a swarm of five', () => {
 
   it('checks nothing when a machine is only removed', async () => {
     nodes.delete('n6');
-    const looks = lan.accepted;
+    const connectionsToWorkers = (): number[] => ['n2', 'n3', 'n4', 'n5'].map((name) => lan.acceptedBy(name));
+    const before = connectionsToWorkers();
     const outcome = succeed(await up());
     expect(preflights(outcome)).toEqual(['update Preflight e2e-preflight']);
     // Of the machines that stay, only a manager was asked.
-    expect(lan.accepted - looks).toBeLessThan(4);
+    expect(connectionsToWorkers()).toEqual(before);
   });
 
   it('warns after a refresh that finds a smaller MTU, and lets TCP on those hosts probe for it', async () => {

@@ -60,6 +60,11 @@ export class Lan {
     return [...this.servers.values()].reduce((sum, { accepted }) => sum + accepted, 0);
   }
 
+  /** Number of TCP connections to one machine so far. */
+  acceptedBy(name: string): number {
+    return this.servers.get(name)?.accepted ?? 0;
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.stop()));
   }
