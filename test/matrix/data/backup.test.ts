@@ -7,7 +7,7 @@ import { fetchText, lab, labKeyFile, machineSettings, machineUp, Shell, type Lab
 import { projectRoot } from '../../support/plugin';
 import { lasting } from '../../support/reliability';
 
-const LAB = { LAB: 'backup', LAB_SUBNET: '10.73.0' };
+const LAB = { LAB: 'backup', LAB_SUBNET: '10.136.0' };
 const NAMES = ['node1', 'node2', 'node3', 'node4', 'node5'];
 /** Seconds from the command to the page with its data, on booted machines. `make test-all` runs this file alone. */
 const LIMIT = 300;

@@ -30,7 +30,7 @@ COPY index.html /www/`;
 /** Leaves out counters and random values. */
 const GLOBAL_PARAMETERS = `sysctl kernel vm fs | grep -vE 'random|ns_last_pid|[-.]nr =|-state|quota'`;
 
-const computer = new Workstation('containers', '10.94.0');
+const computer = new Workstation('containers', '10.139.0');
 const installation = new Installation();
 let parameters: string;
 

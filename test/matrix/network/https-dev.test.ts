@@ -8,8 +8,8 @@ import { changesOf, Environment, succeed } from '../../support/environment';
 import { bootWithDocker, fetchText, lab } from '../../support/lab';
 import { projectRoot } from '../../support/plugin';
 
-const SETTINGS = { LAB: 'httpsdev', LAB_SUBNET: '10.133.0' };
-const ADDRESS = '127.133.0.11';
+const SETTINGS = { LAB: 'httpsdev', LAB_SUBNET: '10.135.0' };
+const ADDRESS = '127.135.0.11';
 const ROOT = '.state/https/e2e-https-dev.crt';
 
 const dev = devInLab(SETTINGS.LAB, SETTINGS.LAB_SUBNET, { withHttps: true });
@@ -40,7 +40,7 @@ it('serves home by HTTPS beside its other addresses, and says which authority to
   expect(text).toContain(`HTTPS, through node1:\n  https://${ADDRESS}/  home_httpd:80  ok\n`);
   expect(text).toContain(`Clients have to trust the internal authority: ${ROOT}`);
   expect(await curl()).toBe(await fetchText(`http://${ADDRESS}/`));
-  expect(await environment.command('status')).toMatch(/^127\.133\.0\.11 +node1 +internal +valid +\d{4}-/m);
+  expect(await environment.command('status')).toMatch(/^127\.135\.0\.11 +node1 +internal +valid +\d{4}-/m);
 });
 
 it('changes nothing in a second run, also after a refresh', async () => {

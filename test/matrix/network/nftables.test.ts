@@ -11,7 +11,7 @@ import { isMarkerSeen } from '../../support/probes/marker';
 import { lasting } from '../../support/reliability';
 import { Stranger } from '../../support/probes/stranger';
 
-const [LAB, SUBNET] = ['nft', '10.131.0'];
+const [LAB, SUBNET] = ['nft', '10.134.0'];
 const firewall = {
   policy: 'drop',
   publishedPorts: 'closed',

@@ -58,7 +58,7 @@ networks:
   'site/css/empty.css': '',
 };
 
-const machines = LabMachines.withDocker('own', '10.163.0', '22 80', 768);
+const machines = LabMachines.withDocker('own', '10.165.0', '22 80', 768);
 const installation = new Installation();
 
 async function command(...args: string[]): Promise<string> {

@@ -9,7 +9,7 @@ import { containersOf } from '../../support/probes/postgres';
 
 const SAMPLE = 'k9{{Zq81xPw%d"r {{.Node.Hostname}} {{{ $HOME ${A} \\n\r\n\'# }}';
 
-const machines = LabMachines.withDocker('values', '10.231.0', '22');
+const machines = LabMachines.withDocker('values', '10.235.0', '22');
 const project = new PostgresProject(machines, [1]);
 const { succeed, fail } = project;
 

@@ -4,7 +4,7 @@ import { Environment, succeed } from '../../support/environment';
 import { bootWithDocker, fetchText, lab, machineSettings, Shell, type LabMachine } from '../../support/lab';
 import { lasting } from '../../support/reliability';
 
-const LAB = { LAB: 'power', LAB_SUBNET: '10.74.0' };
+const LAB = { LAB: 'power', LAB_SUBNET: '10.137.0' };
 const NAMES = ['node1', 'node2', 'node3'];
 
 describe('a swarm that is switched off and on', () => {
@@ -22,7 +22,7 @@ describe('a swarm that is switched off and on', () => {
   beforeAll(async () => {
     await lab(['down'], LAB);
     machines = await bootWithDocker(LAB, NAMES);
-    const base = devInLab('power', '10.74.0');
+    const base = devInLab('power', '10.137.0');
     environment = await Environment.create('e2e-power', {
       ...base,
       nodes: base.nodes.slice(0, 3),

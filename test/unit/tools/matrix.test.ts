@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { testFiles } from '../../../tools/matrix/files';
 import { choose, divide, estimate, longestFirst, partOf, remaining } from '../../../tools/matrix/plan';
@@ -10,6 +11,14 @@ describe('the test files of make test-all', () => {
     expect(() => testFiles(['test/provider', 'test/matrix'])).toThrow(
       /^test\/provider\/.* and test\/matrix\/.* have the same name/,
     );
+  });
+
+  it('have a network each for their labs, as two files run at the same time', () => {
+    const networks = [...testFiles().values()].flatMap((file) => [
+      ...new Set(readFileSync(file, 'utf8').match(/'10\.\d+\.0'/g)),
+    ]);
+    expect(networks.length).toBeGreaterThan(50);
+    expect(networks.filter((network, index) => networks.indexOf(network) !== index)).toEqual([]);
   });
 
   it('are all, or those asked for; an unknown name is refused with the names there are', () => {
