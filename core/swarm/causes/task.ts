@@ -21,9 +21,11 @@ const FIXES: readonly [RegExp, string][] = [
     /no node of the swarm matches|scheduling constraints not satisfied/,
     'if its nodes are down or drained, bring them back; otherwise correct deploy.placement or the labels of the nodes',
   ],
+  [/address already in use/, 'stop the program that has this port on the node, or publish another one'],
+  // Docker itself counts the port as taken. After a power cut, Docker 26 may do so until its next restart.
   [
-    /address already in use|port is already allocated/,
-    'stop the program that has this port on the node, or publish another one',
+    /port is already allocated/,
+    'stop the container that has this port on the node, or publish another one; if none has it, restart Docker there',
   ],
   [
     /executable file not found|exec: .*no such file or directory/,

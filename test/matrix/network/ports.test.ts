@@ -155,9 +155,13 @@ it('an added node is closed from its first moment, and pulls from the registry',
 
 it('a port of a service that was made by hand is closed too, and `status` lists it', async () => {
   await machines.run(1, `docker service create --quiet --name by-hand --publish 80 ${labImage('httpd:1')}`);
-  expect(await command('status')).toMatch(/^30000\/tcp +by-hand +all nodes +no other machine(  |$)/m);
-  expect(await stranger.scan(1)).toEqual(PUBLIC);
-  await machines.run(1, 'docker service rm by-hand');
+  try {
+    expect(await command('status')).toMatch(/^30000\/tcp +by-hand +all nodes +no other machine(  |$)/m);
+    expect(await stranger.scan(1)).toEqual(PUBLIC);
+  } finally {
+    // The next steps would find its port.
+    await machines.run(1, 'docker service rm by-hand');
+  }
 });
 
 it('rules that were deleted by hand are drift, which `up --refresh` puts right', async () => {

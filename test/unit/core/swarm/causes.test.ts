@@ -169,3 +169,10 @@ it('a task that is still preparing at the time limit is waiting for its image', 
   expect(fixForErrors(errors, 'preparing')).toMatch(/pulls the image.*raise startTimeoutSeconds/);
   expect(fixForErrors(errors, 'pending')).toBeUndefined();
 });
+
+it.each([
+  ['listen tcp4 0.0.0.0:8082: bind: address already in use', /^stop the program [^;]*$/],
+  ['Bind for 0.0.0.0:8082 failed: port is already allocated', /^stop the container .*; if none has it, restart Docker/],
+])('a taken port is told from one that Docker has kept: %s', (error, fix) => {
+  expect(fixForErrors([error])).toMatch(fix);
+});
