@@ -277,14 +277,19 @@ function desiredOf(service: ApiService, nodes: readonly ApiNode[]): number {
   return nodes.filter((node) => takesTasks(node) && matchesConstraints(node, constraints)).length;
 }
 
+/** The long or short id of a container, an endpoint or a sandbox, which is another for each task. */
+const DOCKER_ID = /[0-9a-f]{64}|[0-9a-f]{12}/g;
+
+/** Returns the errors of the tasks, with their nodes. Of errors that only differ in ids, it keeps one. */
 function taskErrors(tasks: readonly ApiTask[], byId: NodesById): string[] {
-  return tasks.flatMap((task) => {
+  const errors = tasks.flatMap((task) => {
     const { Err, Message, State } = task.Status;
     if (!Err && !isFailed(task)) return [];
     const where = nodeNameOf(task, byId);
     const reason = reasonOf(task) ?? Message ?? State;
     return [where === undefined ? reason : `${where}: ${reason}`];
   });
+  return [...new Map(errors.map((error) => [error.replaceAll(DOCKER_ID, ''), error])).values()];
 }
 
 interface TaskCounts {

@@ -23,6 +23,22 @@ describe('a failing service', () => {
     });
   });
 
+  it('has an error once for each node, although Docker names other ids in it each time', () => {
+    const errorWith = (digit: string, port = 8082): string =>
+      `container ${digit.repeat(64)}: endpoint gateway_${digit.repeat(12)}: Bind for 0.0.0.0:${port} failed`;
+    const tasks = [
+      ...['a', 'b'].flatMap((digit) => failures(1, { error: errorWith(digit) })),
+      ...failures(1, { error: errorWith('c'), node: 'node1' }),
+      ...failures(1, { error: errorWith('d', 8083) }),
+    ];
+    expect(judge(web, [...tasks, next]).errors).toEqual([
+      'replica 1 failed 4 times',
+      `node2: ${errorWith('b')}`,
+      `node1: ${errorWith('c')}`,
+      `node2: ${errorWith('d', 8083)}`,
+    ]);
+  });
+
   it('is detected when nodes reject its tasks, as for a missing image', () => {
     const error = 'No such image: web:1';
     const tasks = [...failures(3, { state: 'rejected', error }), next];
