@@ -60,5 +60,7 @@ it('restart and backup print steps and a result', async () => {
   const restart = await production.command('restart', 'shop_worker');
   const backup = await production.command('backup');
   expect(restart).toMatch(/done +shop_worker: 1 of 1 task replaced[^]*: healthy \(/);
-  expect(backup).toMatch(/done +node1: state of the swarm: saved[^]*done +project: [^]*: backed up \(/);
+  // The project is saved while the nodes save their data, so either may end first.
+  expect(backup).toMatch(/done +node1: state of the swarm: saved[^]*: backed up \(/);
+  expect(backup).toMatch(/done +project: [^]*: backed up \(/);
 });
