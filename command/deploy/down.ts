@@ -96,8 +96,9 @@ async function down(target: CommandTarget, { yes, leave: leaves, verbose }: Down
   const deletesMachines = settings.machines.isCreated;
   if (options.length === 0) {
     await requireNoGuests(target);
-    // Machines that will be deleted aren't contacted, so the environment is opened without resources. The state is then
-    // only read for the question to the user.
+    // Machines that will be deleted aren't contacted, so the environment is opened without resources. Without nodes,
+    // `requireOnlyOwnWork` and `secureData` do nothing, and `withLock` leaves it to the provider to take the lock.
+    // The state is then only read for the question to the user.
     const all = deletesMachines && !asks ? [] : allResourcesOf(target);
     const resources = deletesMachines ? [] : (ofOneSwarm(all, environment) ?? []);
     return withEnvironment(target, { resources }, async (running) => {

@@ -61,6 +61,7 @@ export function withEnvFiles(layer: Layer, reading: Reading): Layer {
     const variables = readVariables(service, reading);
     if (variables.length === 0) return [];
     const overridden = namesInEnvironment(service.at('environment'));
+    // `source.use` records what the value at a path of the compose file comes from.
     for (const { name: key, names, scope } of variables.filter((variable) => !overridden.has(variable.name)))
       source.use([...service.path, 'environment', key], names, undefined, scope);
     const entries = variables.map((variable): [string, Tree] => [variable.name, variable.tree]);
@@ -84,6 +85,7 @@ interface EnvVariable {
   tree: Tree;
   /** Names of the variables and files that its value depends on. */
   names: string[];
+  /** The stack's variables as the compose file that names the env file sees them: an included file has its own. */
   scope: Scope;
 }
 
@@ -99,7 +101,7 @@ function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
     const read = reading.envFile(path);
     const { scope } = at;
     if (!read) {
-      // The file's content is unknown in this preview.
+      // In a preview, the content of this file or of all env files may be unknown. So is the service's `env_file` then.
       at.source.use(at.path, [file, ANY_FILE.envFiles]);
       continue;
     }
@@ -159,6 +161,7 @@ function composeLines(
     const names = [
       ...new Set(used.flatMap((other) => [other, ...(origins.get(other) ?? dependenciesOf.get(other) ?? [])])),
     ];
+    // Lines that repeat earlier values can double in size each. This throws once the stack has expanded too far.
     reading.budget.spend(at, names.length, value.length);
     if (!Object.hasOwn(stackVariables, name)) variables[name] = value;
     dependenciesOf.set(name, names);

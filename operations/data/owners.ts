@@ -22,7 +22,10 @@ interface Surroundings {
   logins: Logins;
   /** All services of the stack. */
   specs: readonly ServiceSpec[];
-  /** Names of the volumes that have got their owner already. {@link giveVolumesToUser} adds to it. */
+  /**
+   * Names of the volumes that have got their owner already: in an earlier run, as the specs of the running services
+   * show, or in this one. {@link giveVolumesToUser} adds to it.
+   */
   given: Set<string>;
 }
 
@@ -48,11 +51,7 @@ export async function giveVolumesToUser(
     if (ownerOf(place.source, workloads) !== user) continue;
     await reader.readDisks(nodes, [place]);
     const contentOn = ({ ID }: ApiNode): string => contentOf(place, reader.disks.get(ID));
-    // If a node has files already, the service will start there, and needs no new volume elsewhere.
-    if (!given.has(place.source) && nodes.some((node) => contentOn(node) === 'files')) continue;
-    // If this run or an earlier one has set the owner already, only the nodes that lack the volume still need it.
-    const contentsNeedingOwner = given.has(place.source) ? ['missing'] : ['missing', 'empty'];
-    for (const node of nodes.filter((one) => contentsNeedingOwner.includes(contentOn(one)))) {
+    for (const node of nodesNeedingOwner(nodes, contentOn, given.has(place.source))) {
       const machine = await reader.connect(node);
       const owner = await withIdleContainer(machine, { image, mount, logins }, mount.Target, context, (folder, id) =>
         runOnFiles(machine.ssh, 'give', [folder, id, user], context.signal),
@@ -63,4 +62,17 @@ export async function giveVolumesToUser(
       context.info(`the volume ${place.source} on ${machine.name} belongs to ${owner}, the user of ${spec.Name}`);
     }
   }
+}
+
+/** @param contentOn what the volume has on a node, such as `missing`, `empty` or `files` */
+function nodesNeedingOwner(
+  nodes: readonly ApiNode[],
+  contentOn: (node: ApiNode) => string,
+  wasGiven: boolean,
+): ApiNode[] {
+  // The volume has its owner wherever it exists, so only a node without it needs one, such as a new node.
+  if (wasGiven) return nodes.filter((node) => contentOn(node) === 'missing');
+  // The service will start on the node that has its files, and needs no new volume elsewhere.
+  if (nodes.some((node) => contentOn(node) === 'files')) return [];
+  return nodes.filter((node) => ['missing', 'empty'].includes(contentOn(node)));
 }

@@ -17,12 +17,16 @@ type ResourceType = Pick<AnyResource, 'token' | 'objectOf'>;
 /** `taken back`: the program has returned to an older resource, whose state lacks what the deleted one has changed. */
 type Fate = 'removed' | 'kept' | 'taken back';
 
-/** Knows which objects the resources of the program and of the state stand for, across the provider processes of a run. */
+/**
+ * Knows which objects the resources of the program and of the state stand for, across the provider processes of a run.
+ * Each resource of the program passes `noteCheck` and then `declare`; each deleted one passes `release`.
+ */
 export class ManagedObjects {
   /** The objects that the program has. */
   readonly declared = new SharedSet('objects');
   /** URNs of the resources that this run has checked or deleted. What the state says of them is outdated. */
   readonly handled = new SharedSet('resources');
+  /** The resources that the program has, as far as this process has seen them, each with its object. */
   private readonly objectsByUrn = new Map<string, string>();
   private stored?: Promise<ExportedResource[]>;
   private storedUrns?: Set<string>;
@@ -41,7 +45,8 @@ export class ManagedObjects {
 
   /** Ignores an unchecked resource: Pulumi also compares resources that have left the program, if it replaces a dependency. */
   declare(urn: string, object: string | undefined): void {
-    if (object === undefined || !this.handled.own.has(urn)) return;
+    const wasCheckedByThisProcess = this.handled.own.has(urn);
+    if (object === undefined || !wasCheckedByThisProcess) return;
     this.objectsByUrn.set(urn, object);
     this.declared.add(object);
   }
@@ -51,6 +56,7 @@ export class ManagedObjects {
     // With `--target`, only the state knows the other resources. A state that can't be exported must not block a destroy.
     const stored = await (this.stored ??= this.state.read(urn).catch(() => []));
     const sharing = this.byObject(type, stored).get(object) ?? [];
+    // Pulumi only deletes a resource that the program still has in order to replace it.
     const isReplaced = this.objectsByUrn.has(urn);
     this.handled.add(this.storedUrnOf(urn, stored, sharing));
     // The program still has the object. If the newest of its resources is deleted, and not for a replacement under the

@@ -97,7 +97,8 @@ async function summarize(
   const waiting = {
     isBeingIssued: sites?.isBeingIssued,
     ask: options.headStart?.askMachines,
-    // Removes the steps that this run has covered from the swarm's record of unfinished steps.
+    // A failed `up` lists its unfinished steps in the swarm, for `status`. They are struck off now: all of them, or with
+    // options such as `--target` those that this run has covered.
     finished: run.options,
     status: screen.showWait,
   };
@@ -221,8 +222,8 @@ function serviceRows(
 }
 
 /**
- * Limits the program's outputs to the stacks of `--only`. The nodes get their labels from the state, as the outputs
- * also have the labels that this run has left for later.
+ * Limits the program's outputs to the stacks of `--only`. Such a run changes no node, but the outputs show the labels of
+ * the environment file. So the nodes get the labels that they really have, from the state.
  */
 function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly StoredNode[]): Outputs {
   const labels = new Map(stored.map((node) => [node.name, node.labels]));

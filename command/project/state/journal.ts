@@ -38,8 +38,8 @@ export function requireCompleteState(target: CommandTarget): void {
 }
 
 /**
- * Runs `up` with a journal. If a killed run has left one, runs twice: first without a refresh to complete that run, and
- * then with the given options.
+ * Runs `up` with a journal. If a killed run has left one, the caller has put `--refresh` among the options, and Pulumi
+ * runs twice: first without the refresh to complete that run, and then with it to find the run's other changes.
  * @param run runs `pulumi up` with these options
  * @returns the exit status
  */

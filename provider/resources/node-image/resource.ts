@@ -103,14 +103,13 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   async update(old: StoredImage, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
-    // Nothing has changed, and only a refresh has missed the machine. A pending image goes on to `provide` instead,
-    // which labels the node again if it is still down.
+    // "Unchecked" means that the last refresh couldn't reach the machine. If that is the only difference, the update can
+    // wait for the machine. A pending image goes on to `provide` instead, which labels the node again if it is still down.
     const canWait = isOnlyUnchecked(this.diff(old, inputs)) && !old.outputs.isPending;
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
     const outputs = await this.provide(inputs, context, old.outputs.image);
     // The resource stays pending while no manager answers, as the node's label couldn't be removed then.
-    if (old.outputs.isPending && (await this.run.downNodes.byMachine(context, Infinity)).size === 0)
-      return { ...outputs, isPending: true };
+    if (old.outputs.isPending && !(await this.hasManagerAnswered(context))) return { ...outputs, isPending: true };
     // Removes old versions only of an image that a program has named itself. Those of the environment's own images are
     // removed by the stacks, as only they know what a rollback needs.
     if (!isBuiltOnNodes(inputs.image) && !outputs.isPending)
@@ -150,6 +149,11 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   /** The image stays: after a node was renamed, another resource stands for it. */
   delete(): Promise<void> {
     return Promise.resolve();
+  }
+
+  /** Goes by the last request for the list of nodes, of any age. That list is only empty if no manager has answered. */
+  private async hasManagerAnswered(context: OperationContext): Promise<boolean> {
+    return (await this.run.downNodes.byMachine(context, Infinity)).size > 0;
   }
 
   /** Succeeds for a node that can't be reached, as the stacks then keep the image's tasks off that node. */
