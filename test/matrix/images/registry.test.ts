@@ -18,7 +18,7 @@ const REPOSITORY = '127.0.0.1:5000/swarm/web';
 const plugin = dockerPlugin();
 
 describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => {
-  const machines = LabMachines.withDocker('ima', '10.91.0', '22 5000 8000 8080', 768);
+  const machines = LabMachines.withDocker('ima', '10.91.0', '22 8000 8080', 768);
   const context = makeImageContext();
   let environment: Environment;
   let site: WordPressSite;
@@ -88,7 +88,9 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     const [task = ''] = await machines.run(1, "docker stack ps registry --format '{{.Node}} {{.CurrentState}}'");
     expect(task).toMatch(/^node2 Running/);
     for (const number of [1, 2]) {
-      expect(JSON.parse(await fetchText(`http://${machines.get(number).forward}:5000/v2/_catalog`))).toEqual({
+      // A registry without a login is only open to the nodes.
+      const catalog = await machines.run(number, 'curl -fsS http://127.0.0.1:5000/v2/_catalog');
+      expect(JSON.parse(catalog.join('\n'))).toEqual({
         repositories: ['swarm/db', 'swarm/tool', 'swarm/web', 'swarm/wordpress', 'web-backend'],
       });
     }
@@ -124,7 +126,7 @@ describe(`a registry on the swarm, and an image built by ${plugin.name}`, () => 
     };
     const { Image, Env } = await specificationOf('backend');
     expect(Image).toMatch(/^127\.0\.0\.1:5000\/web-backend:[0-9a-f]{16}@sha256:[0-9a-f]{64}$/);
-    expect(Env).toEqual(['FIRST="as it is"', 'SECOND=own']);
+    expect(Env).toEqual(['FIRST=as it is', 'SECOND=own']);
     const [variables = ''] = await machines.run(1, `docker image inspect ${Image} --format '{{json .Config.Env}}'`);
     expect(JSON.parse(variables)).toContain('GREETING=hello world');
     expect((await specificationOf('tool')).Image).toMatch(/^127\.0\.0\.1:5000\/swarm\/tool:1@sha256:[0-9a-f]{64}$/);

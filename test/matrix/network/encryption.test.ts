@@ -81,7 +81,7 @@ describe('the encryption of a running swarm', () => {
     return {
       stack: await isMarkerSeen(machines, agent(1), agent(2), 'watch_default'),
       shared: await isMarkerSeen(machines, agent(1), web),
-      proxy: await isMarkerSeen(machines, { node: 1, service: 'https_gateway' }, web),
+      proxy: await isMarkerSeen(machines, { node: 1, service: 'https_gateway-shared' }, web),
       mesh: await isSeenOnBridge(machines, (marker) =>
         machines.run(1, `${CURL} -I -H 'Marker: ${marker}' ${meshUrl()}`),
       ),

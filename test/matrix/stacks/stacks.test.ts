@@ -34,9 +34,9 @@ describe('stacks that ship', () => {
     it('gives five different answers through one address, from manager and worker', async () => {
       await trial.up({ dataapp: dataapp(5), infinite: infinite(1), modes: modes('first') });
       const answers = await trial.answers(trial.url(1, 4000), 5);
-      expect(answers.join('')).toMatch(
-        /^(<\?xml version="1.0" \?><result><name>hello<\/name><id>\w+<\/id><\/result>\n){5}$/,
-      );
+      const answerOf = (slot: number): string =>
+        `<?xml version="1.0" ?><result><name>hello</name><id>dataservice-${slot}</id></result>\n`;
+      expect(answers.toSorted()).toEqual([1, 2, 3, 4, 5].map(answerOf));
       expect(nodesOf(await trial.running('dataapp_dataservice'))).toEqual(['node1', 'node2']);
     });
 
