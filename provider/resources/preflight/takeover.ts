@@ -9,7 +9,7 @@ import type { ApiInfo, ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { Slots } from '../../../core/ssh/slots';
 import { type Candidate as FormationCandidate, decideFormation } from '../../../core/swarm/membership/formation';
-import { isAt } from '../../../core/swarm/nodes';
+import { hostnameOf, isAt } from '../../../core/swarm/nodes';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
 import type { Harm } from '../../../core/swarm/takeover/harm';
 import { addressHarms, firewallHarms, memberHarms, renameHarms } from '../../../core/swarm/takeover/nodes';
@@ -117,7 +117,7 @@ export async function assertCarefulTakeover(
     if (intent.encryptNetworks !== undefined) {
       assertNoDowntime(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
     }
-    const undeclaredNodes = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
+    const undeclaredNodes = swarm.nodes.filter((node) => !isDeclared(node, machines, newcomers));
     harms.push(
       ...(intent.firewall ? firewallHarms(undeclaredNodes, intent.firewall) : []),
       ...(intent.firewall && !isOwn ? portHarms(swarm.services, intent.portRules, intent.limitedPorts) : []),
@@ -154,6 +154,14 @@ function knownManagers(examined: readonly Examined[], before: Before): Preflight
 /** True if the machine is in a swarm or runs containers. While its Docker is stopped, only the membership is known. */
 function isInUse({ info, state, swarmId }: Newcomer): boolean {
   return info ? swarmId !== undefined || info.ContainersRunning > 0 : state.isMember === true;
+}
+
+/** A machine that isn't new has got its name as host name in an earlier run, and may be off now. */
+function isDeclared(node: ApiNode, machines: readonly PreflightMachine[], newcomers: readonly Newcomer[]): boolean {
+  return machines.some(({ name }) => {
+    const newcomer = newcomers.find((one) => one.name === name);
+    return newcomer ? isEntryOf(node, newcomer) : name === hostnameOf(node);
+  });
 }
 
 function isEntryOf(node: ApiNode, { info, choice, swarmId }: Newcomer): boolean {

@@ -4,24 +4,28 @@
  */
 import { type Environment, succeed } from '../../support/environment';
 import { join } from '../../support/simulation/docker/membership';
-import { simulatedEnvironment } from '../../support/simulation/environment';
+import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 
 const { simulation, lan, key, createEnvironment } = machinesForPulumi();
 let environment: Environment;
 
-const fileWith = (hosts: object): object => ({
-  ...simulatedEnvironment(lan.machines, key.path, new Map([['n1', { role: 'manager' }]])),
+const fileWith = (hosts: object, others: Record<string, SimulatedNode> = {}): object => ({
+  ...simulatedEnvironment(lan.machines, key.path, new Map(Object.entries({ n1: { role: 'manager' }, ...others }))),
   hosts,
 });
 
+function joinByHand(name: string, role: 'Manager' | 'Worker'): void {
+  const RemoteAddrs = [`${simulation.machine('n1').address}:2377`];
+  join(simulation, simulation.machine(name), { RemoteAddrs, JoinToken: simulation.swarm.tokens[role] });
+}
+
 beforeAll(async () => {
-  for (const machine of simulation.addMachines(2)) machine.prepare();
+  for (const machine of simulation.addMachines(4)) machine.prepare();
   await lan.connect();
   environment = await createEnvironment('e2e-firewall', fileWith({ firewall: false }));
   succeed(await environment.up());
-  const RemoteAddrs = [`${simulation.machine('n1').address}:2377`];
-  join(simulation, simulation.machine('n2'), { RemoteAddrs, JoinToken: simulation.swarm.tokens.Worker });
+  joinByHand('n2', 'Worker');
 });
 
 it('is refused before any change while it would shut out a node that was joined by hand', async () => {
@@ -38,4 +42,15 @@ it('is set up with the printed rule', async () => {
   environment.configure(fileWith({ firewall: { allow: [{ from: ['10.64.1.2'] }] } }));
   expect(succeed(await environment.up()).text).not.toContain('warning');
   expect(simulation.machine('n1').partsSetUp).toContain('firewall');
+});
+
+it('shuts out no node of the file, also when only managers that are new to the file answer', async () => {
+  environment.configure(fileWith({}, { n2: { role: 'worker' } }));
+  succeed(await environment.up());
+  joinByHand('n3', 'Manager');
+  joinByHand('n4', 'Manager');
+  simulation.machine('n1').setPower('off');
+  environment.configure(fileWith({}, { n2: { role: 'worker' }, n3: { role: 'manager' }, n4: { role: 'manager' } }));
+  succeed(await environment.up());
+  expect(simulation.machine('n4').partsSetUp).toContain('firewall');
 });
