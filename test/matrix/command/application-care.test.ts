@@ -238,7 +238,7 @@ it('`logs --follow` prints new lines of all services of a stack, until Ctrl-C', 
   await command('exec', 'production', 'shop_web', '--', 'sh', '-c', 'echo hello >/proc/1/fd/1');
   await running.shows(/^shop_web +node\d 1( release \d+| task \w+)? +hello$/m);
   running.child.kill('SIGINT');
-  expect(await running.status).toBe(0);
+  expect(await running.status).toBe(130);
 });
 
 describe('the password of the database, with the commands of the manual', () => {
@@ -310,7 +310,7 @@ describe('`volumes remove`', () => {
     installation.write('stacks/tools.yaml', TOOLS.replace(/ +volumes: .*\n/, ''));
     await command('up', '--yes');
     const answered = await installation.answer(['volumes', 'remove', 'production', 'tools_reports'], 'production\n');
-    expect(answered.text).toMatch(/tools_reports on node\d +\d+ kB +last backup: never\n.*ended tasks[^]*removed on/);
+    expect(answered.text).toMatch(/tools_reports on node\d +\d+ kB +last backup: 20\S+Z\n.*ended tasks[^]*removed on/);
     expect(await command('volumes')).not.toContain('tools_reports');
     expect((await machines.run(1, 'docker node inspect node1 node2')).join()).not.toContain('tools_reports');
   });

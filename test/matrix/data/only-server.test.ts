@@ -140,9 +140,9 @@ it('with the project, every command on a reinstalled server leads to a restore o
 });
 
 it('a long pause restarts a web service whose health check asks the database, but not with the printed line', async () => {
-  const slow = '#!/bin/sh\n[ ! -e /var/lib/pulumi-swarm/backup/paused ] || sleep 20\nexec /usr/bin/restic "$@"';
-  await machines.run(1, `echo '${slow}' | install /dev/stdin /usr/local/bin/restic`);
-  // The 20 s come on top of restic's own time.
+  const slow = '#!/bin/sh\n[ "$1" != unpause ] || sleep 20\nexec /usr/bin/docker "$@"';
+  await machines.run(1, `echo '${slow}' | install /dev/stdin /usr/local/bin/docker`);
+  // The printed line allows for a pause of this length, which covers the 20 s and restic's own time.
   project.set(['backup', 'pauseSeconds'], 120);
   const restartsInBackup = async (): Promise<boolean> => {
     const before = await project.tasks('shop_web');
@@ -156,7 +156,7 @@ it('a long pause restarts a web service whose health check asks the database, bu
   setShop({ ...check, retries });
   expect(await succeed(UP)).not.toContain('may restart');
   expect(await restartsInBackup()).toBe(false);
-  await machines.run(1, 'rm /usr/local/bin/restic');
+  await machines.run(1, 'rm /usr/local/bin/docker');
 });
 
 it('the restore of a volume fails while the application can no longer log in', async () => {

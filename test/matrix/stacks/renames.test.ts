@@ -21,7 +21,6 @@ const application = {
   constraints: ['node.hostname == node2'],
   migration: 'true',
   migrationRestart: undefined as string | undefined,
-  volumes: undefined as object | undefined,
   network: {} as object,
   /** The stack of the database, if it has one of its own. */
   dataStack: undefined as string | undefined,
@@ -32,8 +31,10 @@ const installation = new Installation();
 let database: Database | undefined;
 
 function configure(change: Partial<typeof application>): void {
-  const { stack, service, key, volume, constraints, migration, migrationRestart, volumes, network, dataStack } =
-    Object.assign(application, change);
+  const { stack, service, key, volume, constraints, migration, migrationRestart, network, dataStack } = Object.assign(
+    application,
+    change,
+  );
   const data = {
     services: {
       [service]: {
@@ -69,7 +70,6 @@ function configure(change: Partial<typeof application>): void {
   installation.write('data.yaml', stringify(data));
   const file = parse(installation.read(FILE)) as { config: Record<string, object> };
   file.config['swarm:environment'] = existingEnvironment([machines.node(1, 'manager'), machines.node(2, 'worker')], {
-    volumes,
     stacks: { [stack]: { compose: 'app.yaml' }, ...(dataStack && { [dataStack]: { compose: 'data.yaml' } }) },
     https: { issuer: 'internal', nodes: ['node1'], image: `${IMAGES}/caddy:1`, sites: { [SITE]: `${stack}_web:80` } },
   });
@@ -140,7 +140,7 @@ it('keeps the rows of a renamed volume', async () => {
   await renameAsAdvised({ key: 'rows' }, 'volume renamed');
 });
 
-it('keeps the rows of a renamed service that is not pinned', async () => {
+it('keeps the rows of a renamed service', async () => {
   await deploy({ service: 'redis' }, 'service renamed');
 });
 
@@ -152,8 +152,8 @@ it('keeps the rows of a renamed stack, whose site is back as after a deployment,
   expect(Number(/^ {2}done +remove the old stack shop +(\d+) s$/m.exec(text)?.[1])).toBeLessThan(60);
 });
 
-it('keeps the rows of a pinned service if all is renamed at once, and passes on a network with a fixed name', async () => {
-  await deploy({ volumes: { default: 'pinned' }, network: { name: 'store_default' } }, 'pinned');
+it('keeps the rows if all is renamed at once, and passes on a network with a fixed name', async () => {
+  await deploy({ network: { name: 'store_default' } }, 'network named');
   await renameAsAdvised({ stack: 'mall', service: 'db', key: 'files' }, 'all renamed');
   expect(await site()).toContain('<html');
   expect(await networks()).toEqual(['https_default', 'ingress', 'store_default']);

@@ -8,7 +8,7 @@ import { pushImage } from '../../support/labs/lab-stacks';
 import { DATA, PLAIN_UP, postgres, PostgresProject, printed, UP } from '../../support/labs/postgres-project';
 import { labImage } from '../../support/labs/stack-trial';
 
-const machines = LabMachines.withDocker('upgrade', '10.138.0', '22', 1024);
+const machines = LabMachines.withDocker('slowup', '10.138.0', '22', 1024);
 const project = new PostgresProject(machines, [1]);
 const { succeed, fail } = project;
 

@@ -21,6 +21,14 @@ describe('the test files of make test-all', () => {
     expect(networks.filter((network, index) => networks.indexOf(network) !== index)).toEqual([]);
   });
 
+  it('have a name each for their labs, as a file removes the lab of its name', () => {
+    const names = [...testFiles().values()].flatMap(
+      (file) => readFileSync(file, 'utf8').match(/(?<=(LabMachines(\.withDocker)?\(|const LAB = )')[\w-]+/g) ?? [],
+    );
+    expect(names.length).toBeGreaterThan(50);
+    expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+  });
+
   it('are all, or those asked for; an unknown name is refused with the names there are', () => {
     expect(choose(ALL, [])).toEqual(ALL);
     expect(choose(ALL, ['storage', 'quorum'])).toEqual(['quorum', 'storage']);
