@@ -154,7 +154,7 @@ describe('when that node is back', () => {
       'published ports',
       'firewall',
       'schedules of report',
-      'running: setup/command up',
+      'fix: once the node is back: setup/command up e2e-bad-days',
     ])
       expect(line).toContain(part);
   });
