@@ -222,7 +222,7 @@ function serviceRows(
 }
 
 /**
- * Limits the program's outputs to the stacks of `--only`. Such a run changes no node, but the outputs show the labels of
+ * Limits the program's outputs to the stacks of `--only`. Such a run labels no node, but the outputs show the labels of
  * the environment file. So the nodes get the labels that they really have, from the state.
  */
 function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly StoredNode[]): Outputs {

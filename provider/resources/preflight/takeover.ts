@@ -117,9 +117,8 @@ export async function assertCarefulTakeover(
     if (intent.encryptNetworks !== undefined) {
       assertNoDowntime(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
     }
-    const undeclaredNodes = swarm.nodes.filter((node) => !isDeclared(node, machines, newcomers));
     harms.push(
-      ...(intent.firewall ? firewallHarms(undeclaredNodes, intent.firewall) : []),
+      ...(intent.firewall ? firewallHarms(undeclaredNodes(swarm, machines, newcomers), intent.firewall) : []),
       ...(intent.firewall && !isOwn ? portHarms(swarm.services, intent.portRules, intent.limitedPorts) : []),
       ...Object.entries(intent.stacks).flatMap(([name, model]) =>
         stackHarms({ name, model, configDigests: intent.configDigests[name], built: intent.built, isOwn }, swarm),
@@ -156,12 +155,15 @@ function isInUse({ info, state, swarmId }: Newcomer): boolean {
   return info ? swarmId !== undefined || info.ContainersRunning > 0 : state.isMember === true;
 }
 
-/** A machine that isn't new has got its name as host name in an earlier run, and may be off now. */
-function isDeclared(node: ApiNode, machines: readonly PreflightMachine[], newcomers: readonly Newcomer[]): boolean {
-  return machines.some(({ name }) => {
-    const newcomer = newcomers.find((one) => one.name === name);
-    return newcomer ? isEntryOf(node, newcomer) : name === hostnameOf(node);
-  });
+function undeclaredNodes(
+  { nodes }: RunningSwarm,
+  machines: readonly PreflightMachine[],
+  newcomers: readonly Newcomer[],
+): ApiNode[] {
+  // A machine that isn't new may be off now, but an earlier run has made its name its host name.
+  const knownNames = new Set(machines.map(({ name }) => name));
+  for (const { name } of newcomers) knownNames.delete(name);
+  return nodes.filter((node) => !knownNames.has(hostnameOf(node)) && !newcomers.some((one) => isEntryOf(node, one)));
 }
 
 function isEntryOf(node: ApiNode, { info, choice, swarmId }: Newcomer): boolean {
