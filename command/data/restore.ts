@@ -34,12 +34,15 @@ export function addRestore(program: Command): void {
     .option('--node <name>', 'with --volume: restore it on this node, and take its services there')
     .option('--from <name>', 'with --volume: use the backup of this node, not that of the copy that was live')
     .addOption(verboseOption())
+    // A hook, as it has to precede that of `reserveForOwners`, which would advise `init` for a lost project.
+    .hook('preAction', (_, { processedArgs }) => {
+      requireProject(processedArgs[0] as string | undefined);
+    })
     .action(
       async (name: string | undefined, { volume, verbose, ...options }: ScreenChoice & Partial<VolumeRestore>) => {
         if (volume === undefined && (options.node ?? options.from) !== undefined) {
           throw usageError('a node is named, but no volume', 'add --volume');
         }
-        requireProject(name);
         const target = targetOf(name);
         if (volume === undefined)
           await restoreEnvironment(target, await openScreen(target, { verbose }, 'restoring'), options.before);

@@ -21,6 +21,7 @@ describe('a wrong command line', () => {
     [['exec', 'home', 'shop_db', '--replica', 'first'], /'first' is not the number of a replica/],
     [['exec', 'home', 'shop_db', '--fresh', '--replica', '1'], /'--fresh' cannot be used with option '--replica/],
     [['up'], /no Pulumi.yaml in .*\n {2}fix: create a project here: npx pulumi-swarm init/],
+    [['restore', 'shop'], /if it is lost, fetch it from the backups[^]*restic dump --no-lock --tag shop,project /],
   ])('%j ends with 2 and says why', async (words, message) => {
     if (words.includes('home')) for (const file of ['Pulumi.yaml', 'Pulumi.home.yaml']) write(file, '');
     expect(await run(...words)).toBe(2);
