@@ -38,10 +38,13 @@ export async function askFirst(
   const begin = Date.now();
   let clockReadAt = begin;
   let engine: Promise<EngineAnswers> | undefined;
+  // A login with sudo first has to start relays (core/ssh/relay.ts), which get as much time as the engine. On lab
+  // machines they took 3 to 4 s, and the engine's answer less than 0.3 s.
+  const engineLimit = ssh.relaysSockets ? { ...limit, seconds: 2 * limit.seconds } : limit;
   const { lines, failure } = await runScript(ssh, QUESTIONS_SCRIPT, limit, (line) => {
     if (line.startsWith('clock=')) clockReadAt = Date.now();
     if (line === 'docker=stopped') onEngine(false);
-    if (line === 'docker=running') engine ??= askEngine(new EngineApi(ssh), limit, onEngine);
+    if (line === 'docker=running') engine ??= askEngine(new EngineApi(ssh), engineLimit, onEngine);
   });
   if (failure && lines.length === 0) return noAnswers(failure, limit.seconds);
   const unfinished = failure ? QUESTIONS.filter((_, index) => !lines.includes(`answered=${index}`)) : [];

@@ -63,6 +63,15 @@ describe('an examination', () => {
     ]);
   });
 
+  it.each([
+    ['sshd forwards its socket', false, 5],
+    ['each connection has to start a relay', true, 10],
+  ])('if %s, calls Docker hung only after its time', async (_, relaysSockets, limit) => {
+    const ssh = Object.assign(await hangingAfter('docker=running').logIn(), { relaysSockets });
+    const { causes } = await examine(() => Promise.resolve(ssh));
+    expect(causes).toContain(`the machine runs, but Docker doesn’t answer (no answer within ${limit} s)`);
+  });
+
   it('does not start a stopped Docker through its socket', async () => {
     const machine = hangingAfter('docker=stopped');
     const { examination } = await examine(machine.logIn);
