@@ -56,18 +56,24 @@ is_running() {
 # end_processes TEST ID...: kills processes with their groups, and waits until they are gone. They have nothing to save.
 # The command TEST checks before each signal that the id still belongs to the same kind of process, as ids are reused.
 end_processes() {
-  local test=$1 number tries=0
+  local test=$1 number killed='' tries=0
   shift
   for number in "$@"; do
     "$test" "$number" || continue
     kill -KILL -- "-$number" 2>/dev/null || kill -KILL "$number" 2>/dev/null || true
+    killed+=${killed:+|}$number
   done
-  for number in "$@"; do
-    while "$test" "$number" && [ "$tries" -lt 100 ]; do
-      sleep 0.05
-      tries=$((tries + 1))
-    done
+  while [ -n "$killed" ] && is_any_alive "$killed" && [ "$tries" -lt 100 ]; do
+    sleep 0.05
+    tries=$((tries + 1))
   done
+}
+
+# is_any_alive 'ID|ID...': succeeds if one of the processes, or a member of its group, has yet to exit. A member may
+# outlive its leader. Zombies don't count: they hold nothing, and the init of a container may never collect them.
+is_any_alive() {
+  # A line of stat begins: id (name) state parent group
+  grep -qsE -e "^($1) \(.*\) [^Z] " -e "\) [^Z] [0-9]+ ($1) " /proc/[0-9]*/stat
 }
 
 is_of_lab() { mark_of "$1" >/dev/null; }

@@ -23,6 +23,22 @@ test('a process of the lab is found once, whatever it has started, and is ended 
   expect(left).toEqual([]);
 });
 
+test('ending waits for a child that outlives its leader', () => {
+  // The kernel ends the members of a group in any order. This `kill` lets the child be the last, by half a second.
+  const left = bash(`
+    start_process ${FOLDER}/machine /dev/null bash -c 'sleep 61 & wait'
+    kill() {
+      [ "$1" = -KILL ] || { builtin kill "$@"; return; }
+      builtin kill -KILL "\${3#-}"
+      (sleep 0.5 && builtin kill "$@") &
+    }
+    sleep 0.2
+    end_below ${FOLDER}
+    grep -lsF LAB_PROCESS=${FOLDER}/ /proc/[0-9]*/environ || true
+  `);
+  expect(left).toEqual([]);
+});
+
 test('the console of a crashed or hung machine is kept, and that of a sound one is not', () => {
   const kept = bash(`
     source ${join(PROCESSES, '../machine.sh')}
