@@ -14,7 +14,7 @@ import { SERVICE_LABEL } from '../../core/swarm/data/unnamed';
 import { CHECKS } from '../../core/swarm/examination/checks';
 import type { EngineAnswers, MachineAnswers } from '../../core/swarm/examination/evidence';
 import { type TaskContainer, taskContainerOf } from '../../core/swarm/examination/task-containers';
-import { TimeLimitError, within } from '../../core/time-limit';
+import { firstToEnd, pause, TimeLimitError, within } from '../../core/time-limit';
 
 export interface Limit {
   seconds: number;
@@ -38,13 +38,10 @@ export async function askFirst(
   const begin = Date.now();
   let clockReadAt = begin;
   let engine: Promise<EngineAnswers> | undefined;
-  // A login with sudo first has to start relays (core/ssh/relay.ts), which get as much time as the engine. On lab
-  // machines they took 3 to 4 s, and the engine's answer less than 0.3 s.
-  const engineLimit = ssh.relaysSockets ? { ...limit, seconds: 2 * limit.seconds } : limit;
   const { lines, failure } = await runScript(ssh, QUESTIONS_SCRIPT, limit, (line) => {
     if (line.startsWith('clock=')) clockReadAt = Date.now();
     if (line === 'docker=stopped') onEngine(false);
-    if (line === 'docker=running') engine ??= askEngine(new EngineApi(ssh), engineLimit, onEngine);
+    if (line === 'docker=running') engine ??= askEngine(ssh, limit, onEngine);
   });
   if (failure && lines.length === 0) return noAnswers(failure, limit.seconds);
   const unfinished = failure ? QUESTIONS.filter((_, index) => !lines.includes(`answered=${index}`)) : [];
@@ -125,18 +122,19 @@ async function runScript(
 }
 
 async function askEngine(
-  api: EngineApi,
+  ssh: SshConnection,
   limit: Limit,
   onEngine: (doesAnswer: boolean) => void,
 ): Promise<EngineAnswers> {
+  const api = new EngineApi(ssh);
   // The call for the version tests containerd, as the engine has to ask containerd to answer it.
-  const runtimeFailure = within(limit, (signal) => api.version({ signal })).then(
+  const runtimeFailure = firstCall(ssh, limit, (signal) => api.version({ signal })).then(
     () => undefined,
     (error: unknown) => explanationOf(error).cause,
   );
-  const ingress = within(limit, (signal) => api.network('ingress', { signal })).catch(() => undefined);
+  const ingress = firstCall(ssh, limit, (signal) => api.network('ingress', { signal })).catch(() => undefined);
   try {
-    const tasks = await within(limit, (signal) => runningTasks(api, signal));
+    const tasks = await firstCall(ssh, limit, (signal) => runningTasks(api, signal));
     onEngine(true);
     const peers = (await ingress)?.Peers?.map(({ IP }) => canonicalAddress(IP));
     return { tasks, peers, runtimeFailure: await runtimeFailure };
@@ -144,6 +142,21 @@ async function askEngine(
     onEngine(false);
     return { tasks: [], failure: explanationOf(error).cause };
   }
+}
+
+/**
+ * Limits a call that has to open its connection to the engine. A relay (core/ssh/relay.ts) gets the limit once more for
+ * its start: on lab machines that took 3 to 4 s, and the engine's answer less than 0.3 s.
+ */
+function firstCall<T>(ssh: SshConnection, limit: Limit, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const giveUp = async (signal: AbortSignal): Promise<never> => {
+    await pause(limit.seconds, signal);
+    // Read only now, as it takes a try to learn that sshd doesn't forward the socket.
+    if (!ssh.relaysSockets) throw new TimeLimitError(limit.seconds);
+    await pause(limit.seconds, signal);
+    throw new TimeLimitError(2 * limit.seconds);
+  };
+  return firstToEnd(limit.signal, [call, giveUp]);
 }
 
 async function runningTasks(api: EngineApi, signal: AbortSignal): Promise<TaskContainer[]> {

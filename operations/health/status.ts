@@ -1,6 +1,7 @@
 /**
- * Reads the health of an environment for `status`, within 15 s. It asks the managers and examines the machines at the
- * same time. If the swarm has no leader, the report is made from the machines' answers alone (leaderless.ts).
+ * Reads the health of an environment for `status`, within 15 s, or 20 s if a relay hangs (../examination/ask.ts). It
+ * asks the managers and examines the machines at the same time. If the swarm has no leader, the report is made from the
+ * machines' answers alone (leaderless.ts).
  */
 import { StepError } from '../../core/errors';
 import { CONNECTING } from '../../core/ssh/errors/dial-errors';

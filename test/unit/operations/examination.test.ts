@@ -67,7 +67,13 @@ describe('an examination', () => {
     ['sshd forwards its socket', false, 5],
     ['each connection has to start a relay', true, 10],
   ])('if %s, calls Docker hung only after its time', async (_, relaysSockets, limit) => {
-    const ssh = Object.assign(await hangingAfter('docker=running').logIn(), { relaysSockets });
+    const machine = hangingAfter('docker=running');
+    const ssh = await machine.logIn();
+    // Without sudo, this is only known once sshd has answered the first request for the socket.
+    machine.openUnixSocket.mockImplementation(() => {
+      ssh.relaysSockets = relaysSockets;
+      return never();
+    });
     const { causes } = await examine(() => Promise.resolve(ssh));
     expect(causes).toContain(`the machine runs, but Docker doesn’t answer (no answer within ${limit} s)`);
   });
