@@ -15,7 +15,7 @@ function shortenStackTraces() {
 }
 
 // The SDK's formatter would keep Node.js from applying the bundle's source map.
-if (process.env.SWARM_DEBUG) Error.prepareStackTrace = undefined;
+if (process.env.SWARM_DEBUG === '1') Error.prepareStackTrace = undefined;
 else shortenStackTraces();
 
 module.exports = isPackaged ? new (run('library')['.'].Environment)().outputs : run('program');

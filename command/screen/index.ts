@@ -20,8 +20,8 @@ export function verboseOption(): Option {
 
 /** @param activity what the command does, such as `deploying`; undefined for a preview */
 export async function openScreen(target: CommandTarget, { verbose }: ScreenChoice, activity?: string): Promise<Screen> {
-  const isVerbose =
-    Boolean(verbose ?? process.env.SWARM_VERBOSE) || target.options.some((option) => NEEDS_PULUMIS_SCREEN.test(option));
+  const isAskedFor = verbose ?? process.env.SWARM_VERBOSE === '1';
+  const isVerbose = isAskedFor || target.options.some((option) => NEEDS_PULUMIS_SCREEN.test(option));
   return createScreen(target, activity, isVerbose);
 }
 

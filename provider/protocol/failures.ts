@@ -44,7 +44,7 @@ export function operationError(error: unknown, failed?: Failed): grpc.ServiceErr
 }
 
 function textOf(error: Error): string {
-  if (process.env.SWARM_DEBUG && error.stack !== undefined) return error.stack;
+  if (process.env.SWARM_DEBUG === '1' && error.stack !== undefined) return error.stack;
   const failure = error instanceof IncompleteError ? error.cause : error;
   return failure instanceof StepError ? failure.inLines : error.message;
 }

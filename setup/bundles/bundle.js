@@ -10,7 +10,7 @@ const path = require('node:path');
 const root = path.resolve(__dirname, '../..');
 
 /** True to keep names and line numbers for debuggers and stack traces, which slows down the start. */
-const isDebugging = Boolean(process.env.SWARM_DEBUG);
+const isDebugging = process.env.SWARM_DEBUG === '1';
 
 /** A program must share its instance of the SDK with the language host. AWS's package is loaded on demand. */
 const FROM_PROJECT = ['@pulumi/pulumi', '@pulumi/aws/*'];

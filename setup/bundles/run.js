@@ -26,7 +26,7 @@ function requireNode() {
 /** Runs an entry point that has the process to itself, and returns its exports. */
 function run(name) {
   requireNode();
-  if (process.env.SWARM_DEBUG) process.setSourceMapsEnabled(true);
+  if (process.env.SWARM_DEBUG === '1') process.setSourceMapsEnabled(true);
   return load(name);
 }
 

@@ -61,7 +61,7 @@ export async function runOperation(
   const events = new EventLog(listen, variables.TMPDIR ?? tmpdir(), chosenEventLog(folder, options));
   const hiddenOutput = screen.isVerbose ? undefined : new HiddenOutput();
   // If Pulumi's own output is shown and goes to a log, its lines of progress are left out.
-  const isShortened = !process.stdout.isTTY && !process.env.SWARM_VERBOSE;
+  const isShortened = !process.stdout.isTTY && process.env.SWARM_VERBOSE !== '1';
   let forgetProcess: (() => void) | undefined;
   const start = (): ChildProcess => {
     const args = [

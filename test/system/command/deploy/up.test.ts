@@ -174,8 +174,9 @@ describe('--verbose without a terminal', () => {
     expect(linesWith({})).toEqual(KEPT);
   });
 
-  it('SWARM_VERBOSE keeps every line', () => {
+  it('SWARM_VERBOSE=1 keeps every line, and 0 does not', () => {
     expect(linesWith({ SWARM_VERBOSE: '1' })).toEqual([...DROPPED, ...KEPT]);
+    expect(linesWith({ SWARM_VERBOSE: '0' })).toEqual(KEPT);
   });
 });
 
