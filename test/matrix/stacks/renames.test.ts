@@ -7,6 +7,7 @@ import { parse, stringify } from 'yaml';
 import { Database } from '../../support/probes/database';
 import { existingEnvironment, LabMachines } from '../../support/existing';
 import { Installation, type Result } from '../../support/installation';
+import { lasting } from '../../support/reliability';
 
 const [LAB, SUBNET, FILE] = ['renames', '10.141.0', 'Pulumi.shop.yaml'];
 const SITE = '127.141.0.11';
@@ -147,6 +148,8 @@ it('keeps the rows of a renamed service', async () => {
 it('keeps the rows of a renamed stack, whose site is back as after a deployment, and leaves no network', async () => {
   const text = await renameAsAdvised({ stack: 'store' }, 'stack renamed');
   expect(await site()).toContain('<html');
+  // A node lists its own copy of a removed network until the last container has left it.
+  expect(await lasting(async () => (await networks()).filter((name) => name === 'shop_default'))).toEqual([]);
   expect(await networks()).toEqual(['https_default', 'ingress', 'store_default']);
   // Its tasks get ten seconds to stop.
   expect(Number(/^ {2}done +remove the old stack shop +(\d+) s$/m.exec(text)?.[1])).toBeLessThan(60);
