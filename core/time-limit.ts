@@ -46,7 +46,7 @@ export async function within<T>(limits: TimeLimit, work: (signal: AbortSignal) =
 
 /** Runs several functions at once, and returns the result or error of the first that ends. Then aborts the others. */
 export async function firstToEnd<T>(
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
   works: readonly ((signal: AbortSignal) => Promise<T>)[],
 ): Promise<T> {
   const ended = new AbortController();

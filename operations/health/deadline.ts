@@ -1,8 +1,11 @@
 /**
  * A common time limit for the health checks of `status`, which run at the same time. A check that hasn't finished by
  * then is left out of the result, and a finding names it.
+ *
+ * The limit is meant for machines that hang, not for slow ones. So it only counts once the answers have stopped: with a
+ * limit of 12 s and a silence of 6 s, an answer after 9 s gives the other checks until 15 s.
  */
-import { TimeLimitError, within } from '../../core/time-limit';
+import { firstToEnd, pause, TimeLimitError } from '../../core/time-limit';
 import type { Finding } from './findings';
 
 /** The shortest limit that {@link Deadline.fit} sets. A connection survives a lost packet in this time. */
@@ -14,31 +17,38 @@ const CAUSE_SECONDS = 3.5;
 export class Deadline {
   /** The subjects of the checks that still run, such as `the published ports`. */
   readonly awaited = new Set<string>();
-  private readonly missed: string[] = [];
-  private readonly end: number;
+  private readonly missed = new Set<string>();
+  private readonly begin = Date.now();
+  private readonly plannedEnd: number;
+  private end: number;
 
-  /** @param seconds from now. Default: no limit */
-  constructor(private readonly seconds = Infinity) {
-    this.end = Date.now() + seconds * 1000;
+  /**
+   * @param seconds from now. Default: no limit
+   * @param silenceSeconds the least time that the checks get from now, and after each answer
+   */
+  constructor(
+    seconds = Infinity,
+    private readonly silenceSeconds = 0,
+  ) {
+    this.plannedEnd = this.begin + Math.max(seconds, silenceSeconds) * 1000;
+    this.end = this.plannedEnd;
   }
 
-  /** Shortens the timeout of a test, so that it ends CAUSE_SECONDS before the deadline. */
+  /** Shortens the timeout of a test, so that it ends CAUSE_SECONDS before the planned end. */
   fit(seconds: number): number {
-    return Math.min(seconds, Math.max(SHORTEST_SECONDS, Math.floor(this.secondsLeft - CAUSE_SECONDS)));
-  }
-
-  private get secondsLeft(): number {
-    return Math.max(0, (this.end - Date.now()) / 1000);
+    return Math.min(seconds, Math.max(SHORTEST_SECONDS, Math.floor(secondsUntil(this.plannedEnd) - CAUSE_SECONDS)));
   }
 
   /** Returns the answer, or `otherwise` if it comes too late. */
   async meet<T>(subject: string, answer: Promise<T>, otherwise: T): Promise<T> {
     this.awaited.add(subject);
     try {
-      return await within({ seconds: this.secondsLeft }, () => answer);
+      const result = await firstToEnd(undefined, [() => answer, (signal) => this.expire(signal)]);
+      this.end = Math.max(this.end, Date.now() + this.silenceSeconds * 1000);
+      return result;
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
-      this.missed.push(subject);
+      this.missed.add(subject);
       return otherwise;
     } finally {
       this.awaited.delete(subject);
@@ -46,9 +56,24 @@ export class Deadline {
   }
 
   findings(): Finding[] {
-    if (this.missed.length === 0) return [];
-    const cause = `there is no answer after ${Math.round(this.seconds)} s about ${[...new Set(this.missed)].sort().join(', ')}`;
+    if (this.missed.size === 0) return [];
+    const cause = `there is no answer after ${this.seconds} s about ${[...this.missed].sort().join(', ')}`;
     const fix = 'try again; if it lasts, look for a node with a problem or a high load above';
     return [{ severity: 'problem', code: 'check-unfinished', cause, fix }];
   }
+
+  private get seconds(): number {
+    return Math.round((this.end - this.begin) / 1000);
+  }
+
+  private async expire(signal: AbortSignal): Promise<never> {
+    if (this.end === Infinity) return new Promise(() => undefined);
+    // An answer may move the end during a pause.
+    while (secondsUntil(this.end) > 0) await pause(secondsUntil(this.end), signal);
+    throw new TimeLimitError(this.seconds);
+  }
+}
+
+function secondsUntil(time: number): number {
+  return (time - Date.now()) / 1000;
 }

@@ -1,7 +1,8 @@
 /**
- * Reads the health of an environment for `status`, within 15 s, or 20 s if a relay hangs (../examination/ask.ts). It
- * asks the managers and examines the machines at the same time. If the swarm has no leader, the report is made from the
- * machines' answers alone (leaderless.ts).
+ * Reads the health of an environment for `status`. It asks the managers and examines the machines at the same time. If
+ * the swarm has no leader, the report is made from the machines' answers alone (leaderless.ts).
+ *
+ * It ends within 15 s, unless slow machines are still answering (deadline.ts), or a relay hangs (../examination/ask.ts).
  */
 import { StepError } from '../../core/errors';
 import { CONNECTING } from '../../core/ssh/errors/dial-errors';
@@ -21,8 +22,8 @@ import type { Health } from './verdict';
 /** Leaves a second of 15 for printing, and for closing the connections. */
 const STATUS_SECONDS = 14;
 
-/** The checks on the machines get at least this time, however long the managers took to list a large swarm. */
-const SHORTEST_SECONDS = 6;
+/** The checks on the machines get at least this time after the last answer, be it the managers' or that of a check. */
+const SILENCE_SECONDS = 6;
 
 export interface StatusReading {
   /** @throws NoManager if no machine answers, or if the swarm may be gone */
@@ -51,7 +52,7 @@ export async function beginStatus(
   let deadline: Deadline | undefined;
   const readAll = async (): Promise<Health> => {
     const { deployments, snapshot } = await reading;
-    deadline = new Deadline(Math.max(patience * SHORTEST_SECONDS, (end - Date.now()) / 1000));
+    deadline = new Deadline((end - Date.now()) / 1000, patience * SILENCE_SECONDS);
     const ask: AskMachines = (questions) => askMachines(questions, given, examination, deadline);
     return examine(declared, deployments, snapshot, access, ask, deadline);
   };

@@ -1,5 +1,6 @@
 import type { ExecOptions, SshConnection } from '../../../core/ssh/session';
 import { judgeMachines } from '../../../core/swarm/examination/judge';
+import { pause } from '../../../core/time-limit';
 import { Examination } from '../../../operations/examination';
 import { Deadline } from '../../../operations/health/deadline';
 import { findingText } from '../../../operations/health/findings';
@@ -78,6 +79,15 @@ describe('an examination', () => {
     expect(causes).toContain(`the machine runs, but Docker doesn’t answer (no answer within ${limit} s)`);
   });
 
+  it.each([
+    [2, 'Docker is still starting'],
+    [60, 'the machine runs, but Docker doesn’t answer (no answer within 5 s)'],
+  ])('says of a silent Docker that came up %i s ago: %s', async (ago, cause) => {
+    const unit = ['ActiveState=active', 'NRestarts=0', 'ActiveEnterTimestampMonotonic=100000000'];
+    const { causes } = await examine(hangingAfter('docker=running', ...unit, `uptime=${100 + ago}.25`).logIn);
+    expect(causes).toContain(cause);
+  });
+
   it('does not start a stopped Docker through its socket', async () => {
     const machine = hangingAfter('docker=stopped');
     const { examination } = await examine(machine.logIn);
@@ -97,6 +107,17 @@ it('a question that misses the deadline of status is a problem, and the other an
     [0, 1],
     [{ severity: 'problem', cause: 'there is no answer after 12 s about the sites' }],
   ]);
+});
+
+it.each([
+  ['slow machines keep answering', [5, 10, 15, 20], [], 20],
+  ['one hangs, and the others are quick', [1, 2, 60], ['there is no answer after 12 s about 60'], 12],
+  ['one hangs, and the others are slow', [5, 10, 60], ['there is no answer after 16 s about 60'], 16],
+])('the deadline of status only counts once the answers have stopped: %s', async (_, times, causes, seconds) => {
+  const begin = Date.now();
+  const deadline = new Deadline(12, 6);
+  await Promise.all(times.map((time) => deadline.meet(String(time), pause(time), undefined)));
+  expect([deadline.findings().map(({ cause }) => cause), (Date.now() - begin) / 1000]).toEqual([causes, seconds]);
 });
 
 describe('the verdict on an incident', () => {

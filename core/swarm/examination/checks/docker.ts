@@ -12,7 +12,8 @@ import { stepFix } from '../ladder';
  * which may print thousands of lines, it keeps only the first goroutine's stack trace: that of the failed code.
  */
 const UNIT_SCRIPT = `
-systemctl show docker -p LoadState -p ActiveState -p NRestarts
+systemctl show docker -p LoadState -p ActiveState -p NRestarts -p ActiveEnterTimestampMonotonic
+read -r seconds _ </proc/uptime && echo "uptime=$seconds"
 journalctl -u docker -n 5000 --no-pager --quiet --output=short-unix | awk '
   $3 ~ /^systemd/ { stacks = 0 }
   $4 == "goroutine" { stacks++ }
@@ -58,7 +59,16 @@ function unitStateOf(answers: MachineAnswers): 'missing' | 'masked' | 'failing' 
   // A unit is also `activating` between the restarts of a crash loop. Only a first start with a running dockerd is
   // fine.
   if (active === 'activating') return restarts === '0' && answers.engine ? 'starting' : 'failing';
+  // Its start may have ended between the unanswered call and this look at the unit.
+  if (active === 'active' && secondsActive(answers) < answers.limitSeconds) return 'starting';
   return 'other';
+}
+
+/** Returns NaN if the machine hasn't told. */
+function secondsActive(answers: MachineAnswers): number {
+  const [uptime] = valuesOf(answers, 'uptime');
+  const [microseconds] = valuesOf(answers, 'ActiveEnterTimestampMonotonic');
+  return Number(uptime) - Number(microseconds) / 1e6;
 }
 
 /** A crash within swarm's code points to damaged swarm state, so the node has to join again. */
