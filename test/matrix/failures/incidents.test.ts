@@ -127,7 +127,7 @@ it('a Docker that hangs is restarted, and nothing offers to give up its volume',
 
 it('a containerd that hangs keeps no log back', async () => {
   await machines.run(4, `kill -STOP ${pidOf('containerd')}`);
-  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1( task \w+)? +ready$/m);
+  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1 release 3 +ready$/m);
   await followFix(/node4: .*containerd doesn’t/);
   await expectHealthy();
 });
