@@ -14,6 +14,19 @@ function shortenStackTraces() {
     error.message === '' ? String(error) : [error, ...frames].join('\n    at ');
 }
 
+/** Pulumi adds no message of its own to this exit status (sdk/nodejs/cmd/run/index.ts). */
+const ALREADY_REPORTED = 32;
+
+/**
+ * After a resource has failed, Pulumi takes no more calls. A component that finishes later still sends its outputs, and
+ * the SDK would print the refusal with a stack trace, as if the program had crashed.
+ */
+function exitIfRunHasEnded(error) {
+  if (String(error?.message).endsWith('Resource monitor is terminating')) process.exit(ALREADY_REPORTED);
+}
+
+process.prependListener('unhandledRejection', exitIfRunHasEnded);
+
 // The SDK's formatter would keep Node.js from applying the bundle's source map.
 if (process.env.SWARM_DEBUG === '1') Error.prepareStackTrace = undefined;
 else shortenStackTraces();

@@ -89,3 +89,23 @@ describe('a run in which one machine fails', () => {
     expect(simulation.swarm.managers.map(({ hostname }) => hostname)).toEqual(['n3']);
   });
 });
+
+describe('a run in which one stack fails', () => {
+  const { simulation, lan, key, createEnvironment } = machinesForPulumi();
+
+  it('prints no error of the program when another stack ends after that', async () => {
+    simulation.addMachines(1);
+    await lan.connect();
+    const stack = { compose: 'test/support/compose/blog.yaml' };
+    const declared = simulatedEnvironment(lan.machines, key.path, new Map([['n1', manager]]));
+    const environment = await createEnvironment('e2e-late-stack', { ...declared, stacks: { one: stack, two: stack } });
+    // The first stack to get there fails while the second is under way.
+    const request = 'POST /services/create';
+    const { promise: hasSecondBegun, resolve: beginSecond } = Promise.withResolvers<void>();
+    simulation.faults.add({ request, happens: () => hasSecondBegun, refusal: new Refusal(400, 'no space left') });
+    simulation.faults.add({ request, happens: () => (beginSecond(), sleep(3000)) });
+    const { succeeded, text } = await environment.up();
+    expect([succeeded, text]).toEqual([false, expect.stringContaining('no space left')]);
+    expect(text).not.toMatch(/unhandled exception|failed to deliver|^\s+at .*\.js:\d+/m);
+  });
+});
