@@ -311,8 +311,8 @@ function checkExistingFiles(folder: string, kept: readonly string[], words: Reco
     ...words,
   };
   for (const file of kept) {
-    const text = requireText(path.join(folder, file));
-    const missing = (needed[file] ?? []).filter((word) => !text.includes(word));
+    // Only a file that needs words is read. Others may be binary, as a config from a swarm may be.
+    const missing = (needed[file] ?? []).filter((word) => !requireText(path.join(folder, file)).includes(word));
     if (missing.length === 0) continue;
     throw new Failure({
       cause: `${file} exists already, and does not mention ${missing.join(', ')}`,

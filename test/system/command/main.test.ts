@@ -108,6 +108,12 @@ describe('init', () => {
     expect(said.join('\n')).toContain('added /node_modules/ and /.state/ to .gitignore');
   });
 
+  it('does not mind what is in a kept file that the project doesn’t depend on', async () => {
+    write('Pulumi.yaml', 'plugins: { providers: [] }');
+    write('index.js', 'no text: \0');
+    expect(await run('init', 'home')).toBe(0);
+  });
+
   it('fails if the environment exists without the given machines, and succeeds if it has them', async () => {
     await run('init', 'home', '--managers', '192.0.2.1');
     expect([await run('init', 'home', '--managers', '192.0.2.1'), await run('init', 'home')]).toEqual([0, 0]);
