@@ -21,7 +21,7 @@ export const limitsType = object(
       600,
     ),
     readySeconds: seconds(
-      'Seconds to wait until a joined or restarted node is Ready, and services have all replicas.',
+      'Seconds to wait until a joined or restarted node is Ready, and for each returning replica.',
       180,
       300,
     ),

@@ -303,7 +303,7 @@ export interface GuestMachine {
 export interface Limits {
   /** Seconds to wait for tasks to leave a drained node, in addition to any `stop_grace_period` over 50 s. Default: 180. */
   drainSeconds?: number;
-  /** Seconds to wait until a joined or restarted node is Ready, and services have all replicas. Default: 180. */
+  /** Seconds to wait until a joined or restarted node is Ready, and for each returning replica. Default: 180. */
   readySeconds?: number;
   /** Seconds to wait until a node that left is Down; at least seven heartbeats. Default: 90. */
   downSeconds?: number;

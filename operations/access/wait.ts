@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { StepError } from '../../core/errors';
 import { type StepContext } from '../context';
 
-/** The result of one check: the awaited value, or why it isn't there yet. */
-export type Observation<T> = { done: T } | { pending: string };
+/** The result of one check: the awaited value, or why it isn't there yet. `lacking` counts what is still to come. */
+export type Observation<T> = { done: T } | { pending: string; lacking?: number };
 
 export interface Wait {
   machine: string;
@@ -19,7 +19,8 @@ export interface Wait {
 }
 
 /**
- * Repeats a check until it succeeds.
+ * Repeats a check until it succeeds. The timeout starts again whenever less is lacking than ever before: a slow machine
+ * that starts ten tasks, one after the other, has that time for each.
  * @throws StepError with the last known state after a timeout; the signal's reason if cancelled
  */
 export async function waitUntil<T>(
@@ -27,10 +28,16 @@ export async function waitUntil<T>(
   context: Pick<StepContext, 'signal' | 'status'>,
   check: () => Promise<Observation<T>>,
 ): Promise<T> {
-  const deadline = Date.now() + wait.limitSeconds * 1000;
+  let since = Date.now();
+  let leastLacking = Infinity;
   return pollUntilDone(wait, context, async () => {
     const seen = await check();
-    if ('done' in seen || Date.now() <= deadline) return seen;
+    if ('done' in seen) return seen;
+    if (seen.lacking !== undefined && seen.lacking < leastLacking) {
+      leastLacking = seen.lacking;
+      since = Date.now();
+    }
+    if (Date.now() - since <= wait.limitSeconds * 1000) return seen;
     const cause = `timed out after ${wait.limitSeconds} s; last state: ${seen.pending}`;
     throw new StepError({ subject: wait.machine, step: `waiting for ${wait.step}`, cause, fix: wait.fix });
   });

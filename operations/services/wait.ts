@@ -167,6 +167,6 @@ export async function waitForReplicas(
 ): Promise<void> {
   await waitUntil({ ...wait, intervalMs: REPLICAS_INTERVAL_MS }, context, async (): Promise<Observation<true>> => {
     const verdict = judge(await readSwarm(onManager, context));
-    return verdict.done ? { done: true } : { pending: verdict.missing };
+    return verdict.done ? { done: true } : { pending: verdict.missing, lacking: verdict.lacking };
   });
 }

@@ -5,8 +5,8 @@ import { isAnyJob } from './mode';
 import { judgeConvergence, type ServiceConvergence } from './rollout/convergence';
 import { isEnded } from './tasks';
 
-/** The result of a check; `missing` describes what to wait for. */
-export type ReplicaVerdict = { done: true } | { done: false; missing: string };
+/** The result of a check; `missing` describes what to wait for, and `lacking` counts the replicas that don't run yet. */
+export type ReplicaVerdict = { done: true } | { done: false; missing: string; lacking?: number };
 
 /** Returns the ids of fully replicated services. Leaves out jobs, because nothing depends on their number of tasks. */
 export function fullyReplicatedServices(snapshot: SwarmSnapshot): Set<string> {
@@ -72,5 +72,9 @@ function isUnplaceable({ tasks }: SwarmSnapshot, { id, running, desired }: Servi
 
 function verdict(incomplete: readonly ServiceConvergence[]): ReplicaVerdict {
   if (incomplete.length === 0) return { done: true };
-  return { done: false, missing: incomplete.map(({ line, errors }) => [line, ...errors].join('; ')).join(', ') };
+  return {
+    done: false,
+    missing: incomplete.map(({ line, errors }) => [line, ...errors].join('; ')).join(', '),
+    lacking: incomplete.reduce((sum, { running, desired }) => sum + desired - running, 0),
+  };
 }

@@ -55,6 +55,7 @@ describe('the drain of a node', () => {
     expect(judgeDrained(seen, 'id-node1', atStrength)).toEqual({
       done: false,
       missing: 'web 1/2 running, 1 starting on node3',
+      lacking: 1,
     });
     const moved = look(running(web, 'node2', 'node3'), [web], drained);
     expect(judgeDrained(moved, 'id-node1', atStrength)).toEqual({ done: true });
@@ -85,7 +86,7 @@ describe('the drain of a node', () => {
       done: true,
     });
     const back = judgeRestored(look(tasks, [everywhere]), new Set([everywhere.ID]));
-    expect(back).toEqual({ done: false, missing: 'all 2/3 running' });
+    expect(back).toEqual({ done: false, missing: 'all 2/3 running', lacking: 1 });
   });
 });
 
