@@ -92,3 +92,8 @@ export async function pause(seconds: number, signal?: AbortSignal): Promise<void
   // By itself, the timer would throw an AbortError in place of the reason.
   await untilAborted(signal, sleep(seconds * 1000, undefined, { signal }));
 }
+
+/** Waits until a time that may move on meanwhile. @param end returns that time, in milliseconds since 1970 */
+export async function pauseUntil(end: () => number, signal?: AbortSignal): Promise<void> {
+  while (Date.now() < end()) await pause((end() - Date.now()) / 1000, signal);
+}

@@ -1,7 +1,7 @@
 /**
  * Examines one machine for ./index.ts. A "question" is the shell script of one check in core/swarm/examination/checks,
- * and prints lines such as `docker=running`. The scripts and each call of the Engine API have a time limit, and partial
- * answers are kept.
+ * and prints lines such as `docker=running`. The scripts and each call of the Engine API have a time limit
+ * (./silence.ts), and partial answers are kept.
  */
 import { EngineApi } from '../../core/docker/engine-api';
 import dataRootScript from '../../core/engine/data-root.sh';
@@ -14,12 +14,8 @@ import { SERVICE_LABEL } from '../../core/swarm/data/unnamed';
 import { CHECKS } from '../../core/swarm/examination/checks';
 import type { EngineAnswers, MachineAnswers } from '../../core/swarm/examination/evidence';
 import { type TaskContainer, taskContainerOf } from '../../core/swarm/examination/task-containers';
-import { firstToEnd, pause, TimeLimitError, within } from '../../core/time-limit';
-
-export interface Limit {
-  seconds: number;
-  signal: AbortSignal;
-}
+import { TimeLimitError, within } from '../../core/time-limit';
+import { type Limit, Silence } from './silence';
 
 const QUESTIONS = CHECKS.flatMap(({ question }) => question ?? []);
 
@@ -38,10 +34,11 @@ export async function askFirst(
   const begin = Date.now();
   let clockReadAt = begin;
   let engine: Promise<EngineAnswers> | undefined;
-  const { lines, failure } = await runScript(ssh, QUESTIONS_SCRIPT, limit, (line) => {
+  const silence = new Silence(limit);
+  const { lines, failure } = await runScript(ssh, QUESTIONS_SCRIPT, silence, (line) => {
     if (line.startsWith('clock=')) clockReadAt = Date.now();
     if (line === 'docker=stopped') onEngine(false);
-    if (line === 'docker=running') engine ??= askEngine(ssh, limit, onEngine);
+    if (line === 'docker=running') engine ??= askEngine(ssh, silence, onEngine);
   });
   if (failure && lines.length === 0) return noAnswers(failure, limit.seconds);
   const unfinished = failure ? QUESTIONS.filter((_, index) => !lines.includes(`answered=${index}`)) : [];
@@ -68,7 +65,7 @@ export async function askAgain(
 ): Promise<MachineAnswers> {
   const api = new EngineApi(ssh);
   const [printed, info] = await Promise.all([
-    scripts.length > 0 ? runScript(ssh, inParallel(scripts), limit) : undefined,
+    scripts.length > 0 ? runScript(ssh, inParallel(scripts), new Silence(limit)) : undefined,
     isInDoubt ? within(limit, (signal) => api.info({ signal })).catch(() => undefined) : undefined,
   ]);
   const answers = { ...first, lines: [...first.lines, ...(printed?.lines ?? [])] };
@@ -104,17 +101,18 @@ export function inParallel(scripts: readonly string[]): string {
 async function runScript(
   ssh: SshConnection,
   text: string,
-  limit: Limit,
+  silence: Silence,
   onLine?: (line: string) => void,
 ): Promise<{ lines: string[]; failure?: Explanation }> {
   const lines: string[] = [];
   const onStdout = (line: string): void => {
+    silence.hear();
     lines.push(line);
     onLine?.(line);
   };
   const { command, stdin } = scriptCall({ shell: 'sh', text });
   try {
-    await within(limit, (signal) => ssh.run('examining the machine', command, { stdin, onStdout, signal }));
+    await silence.run((signal) => ssh.run('examining the machine', command, { stdin, onStdout, signal }));
     return { lines };
   } catch (error) {
     return { lines, failure: explanationOf(error) };
@@ -123,18 +121,22 @@ async function runScript(
 
 async function askEngine(
   ssh: SshConnection,
-  limit: Limit,
+  silence: Silence,
   onEngine: (doesAnswer: boolean) => void,
 ): Promise<EngineAnswers> {
   const api = new EngineApi(ssh);
+  // A relay (core/ssh/relay.ts) gets the limit once more for its start: on lab machines that took 3 to 4 s, and the
+  // engine's answer less than 0.3 s. Without sudo, only the first call shows whether a relay is needed.
+  const ask = <T>(call: (signal: AbortSignal) => Promise<T>): Promise<T> =>
+    silence.run(call, () => (ssh.relaysSockets ? 2 : 1));
   // The call for the version tests containerd, as the engine has to ask containerd to answer it.
-  const runtimeFailure = firstCall(ssh, limit, (signal) => api.version({ signal })).then(
+  const runtimeFailure = ask((signal) => api.version({ signal })).then(
     () => undefined,
     (error: unknown) => explanationOf(error).cause,
   );
-  const ingress = firstCall(ssh, limit, (signal) => api.network('ingress', { signal })).catch(() => undefined);
+  const ingress = ask((signal) => api.network('ingress', { signal })).catch(() => undefined);
   try {
-    const tasks = await firstCall(ssh, limit, (signal) => runningTasks(api, signal));
+    const tasks = await ask((signal) => runningTasks(api, signal));
     onEngine(true);
     const peers = (await ingress)?.Peers?.map(({ IP }) => canonicalAddress(IP));
     return { tasks, peers, runtimeFailure: await runtimeFailure };
@@ -142,21 +144,6 @@ async function askEngine(
     onEngine(false);
     return { tasks: [], failure: explanationOf(error).cause };
   }
-}
-
-/**
- * Limits a call that has to open its connection to the engine. A relay (core/ssh/relay.ts) gets the limit once more for
- * its start: on lab machines that took 3 to 4 s, and the engine's answer less than 0.3 s.
- */
-function firstCall<T>(ssh: SshConnection, limit: Limit, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const giveUp = async (signal: AbortSignal): Promise<never> => {
-    await pause(limit.seconds, signal);
-    // Read only now, as it takes a try to learn that sshd doesn't forward the socket.
-    if (!ssh.relaysSockets) throw new TimeLimitError(limit.seconds);
-    await pause(limit.seconds, signal);
-    throw new TimeLimitError(2 * limit.seconds);
-  };
-  return firstToEnd(limit.signal, [call, giveUp]);
 }
 
 async function runningTasks(api: EngineApi, signal: AbortSignal): Promise<TaskContainer[]> {

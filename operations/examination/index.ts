@@ -18,7 +18,7 @@ import { firstToEnd, pause, TimeLimitError, within } from '../../core/time-limit
 import type { SwarmAccess } from '../access/access';
 import { askAgain, askFirst, explanationOf, noAnswers } from './ask';
 
-/** With a patience of 1, these add up to 14 s, for a machine that is slow in each of them. Relays add 5 s (./ask.ts). */
+/** With a patience of 1, these add up to 14 s. The last two count from a machine's last answer (./silence.ts). */
 const LOGIN_SECONDS = 6;
 const QUESTION_SECONDS = 5;
 const FOLLOW_UP_SECONDS = 3;

@@ -5,7 +5,7 @@
  * The limit is meant for machines that hang, not for slow ones. So it only counts once the answers have stopped: with a
  * limit of 12 s and a silence of 6 s, an answer after 9 s gives the other checks until 15 s.
  */
-import { firstToEnd, pause, TimeLimitError } from '../../core/time-limit';
+import { firstToEnd, pauseUntil, TimeLimitError } from '../../core/time-limit';
 import type { Finding } from './findings';
 
 /** The shortest limit that {@link Deadline.fit} sets. A connection survives a lost packet in this time. */
@@ -36,7 +36,8 @@ export class Deadline {
 
   /** Shortens the timeout of a test, so that it ends CAUSE_SECONDS before the planned end. */
   fit(seconds: number): number {
-    return Math.min(seconds, Math.max(SHORTEST_SECONDS, Math.floor(secondsUntil(this.plannedEnd) - CAUSE_SECONDS)));
+    const secondsLeft = (this.plannedEnd - Date.now()) / 1000;
+    return Math.min(seconds, Math.max(SHORTEST_SECONDS, Math.floor(secondsLeft - CAUSE_SECONDS)));
   }
 
   /** Returns the answer, or `otherwise` if it comes too late. */
@@ -68,12 +69,7 @@ export class Deadline {
 
   private async expire(signal: AbortSignal): Promise<never> {
     if (this.end === Infinity) return new Promise(() => undefined);
-    // An answer may move the end during a pause.
-    while (secondsUntil(this.end) > 0) await pause(secondsUntil(this.end), signal);
+    await pauseUntil(() => this.end, signal);
     throw new TimeLimitError(this.seconds);
   }
-}
-
-function secondsUntil(time: number): number {
-  return (time - Date.now()) / 1000;
 }

@@ -64,6 +64,21 @@ describe('an examination', () => {
     ]);
   });
 
+  it('waits for a slow machine as long as it keeps answering', async () => {
+    const lines = ['docker=running', 'load=9 9 9', 'processors=1'];
+    const run = async (_step: string, _command: string, { onStdout }: ExecOptions): Promise<string> => {
+      for (const line of lines.splice(0)) {
+        await pause(4);
+        onStdout?.(line);
+      }
+      return '';
+    };
+    const ssh = { run, openUnixSocket: never } as unknown as SshConnection;
+    const { causes, seconds } = await examine(() => Promise.resolve(ssh));
+    // The script has ended after 12 s, and only then did the time of its Docker begin to count.
+    expect([causes, seconds]).toEqual([[expect.stringContaining('Docker doesn’t answer')], 17]);
+  });
+
   it.each([
     ['sshd forwards its socket', false, 5],
     ['each connection has to start a relay', true, 10],
