@@ -101,7 +101,8 @@ describe('a run in which one stack fails', () => {
     const environment = await createEnvironment('e2e-late-stack', { ...declared, stacks: { one: stack, two: stack } });
     // The first stack to get there fails while the second is under way.
     const request = 'POST /services/create';
-    const { promise: hasSecondBegun, resolve: beginSecond } = Promise.withResolvers<void>();
+    let beginSecond = (): void => undefined;
+    const hasSecondBegun = new Promise<void>((resolve) => (beginSecond = resolve));
     simulation.faults.add({ request, happens: () => hasSecondBegun, refusal: new Refusal(400, 'no space left') });
     simulation.faults.add({ request, happens: () => (beginSecond(), sleep(3000)) });
     const { succeeded, text } = await environment.up();
