@@ -87,11 +87,21 @@ describe('a job of every minute', () => {
   });
 
   it('runs elsewhere if swarm has given its task to a node that has just lost power', async () => {
-    const [killed = 0] = otherThan(await leader());
+    const survivor = await leader();
+    const [killed = 0] = otherThan(survivor);
+    // Swarm has to take the node for Ready until a timer has started the run, which may be late. It does so for three
+    // heartbeats. A node learns of the longer period at its next heartbeat.
+    await machines.run(survivor, 'docker swarm update --dispatcher-heartbeat 15s && sleep 6');
     await set('pause', otherThan(killed));
     await untilSecond(56);
     await machines.off(killed);
     await untilSecond(8);
+    const tasks = "docker service ps --filter desired-state=running --format '{{.Node}} {{.CurrentState}}' shop_tick";
+    const unassigned = async (): Promise<string[]> => {
+      const seen = (await machines.run(survivor, tasks)).join();
+      return seen.includes(`node${killed} Assigned`) ? [] : [seen];
+    };
+    expect(await lasting(unassigned, 30)).toEqual([]);
     await set('active', otherThan(killed));
     // A node that returns just as the next run ends may repeat it (core/swarm/schedules/marks.ts), so it boots after that run's time.
     await untilSecond(5);
