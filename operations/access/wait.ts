@@ -20,7 +20,7 @@ export interface Wait {
 
 /**
  * Repeats a check until it succeeds. The timeout starts again whenever less is lacking than ever before: a slow machine
- * that starts ten tasks, one after the other, has that time for each.
+ * that starts ten tasks has that time for each step of each.
  * @throws StepError with the last known state after a timeout; the signal's reason if cancelled
  */
 export async function waitUntil<T>(

@@ -3,9 +3,9 @@ import { isReady } from '../nodes';
 import type { SwarmSnapshot } from '../snapshot';
 import { isAnyJob } from './mode';
 import { judgeConvergence, type ServiceConvergence } from './rollout/convergence';
-import { isEnded } from './tasks';
+import { EARLY_STATES, isEnded } from './tasks';
 
-/** The result of a check; `missing` describes what to wait for, and `lacking` counts the replicas that don't run yet. */
+/** The result of a check; `missing` describes what to wait for, and `lacking` falls as the tasks get on. */
 export type ReplicaVerdict = { done: true } | { done: false; missing: string; lacking?: number };
 
 /** Returns the ids of fully replicated services. Leaves out jobs, because nothing depends on their number of tasks. */
@@ -75,6 +75,15 @@ function verdict(incomplete: readonly ServiceConvergence[]): ReplicaVerdict {
   return {
     done: false,
     missing: incomplete.map(({ line, errors }) => [line, ...errors].join('; ')).join(', '),
-    lacking: incomplete.reduce((sum, { running, desired }) => sum + desired - running, 0),
+    lacking: incomplete.reduce((sum, service) => sum + statesToPass(service), 0),
   };
+}
+
+/**
+ * Counts the states that the missing replicas still have to pass before they run: 1 for a task that is `starting`, 3 for
+ * one that is `preparing`, and all 7 for a replica without a task.
+ */
+function statesToPass({ desired, running, states }: ServiceConvergence): number {
+  const passed = EARLY_STATES.reduce((sum, state, index) => sum + index * (states[state] ?? 0), 0);
+  return (desired - running) * EARLY_STATES.length - passed;
 }

@@ -5,10 +5,18 @@ import type { ApiNode, ApiService, ApiTask, TaskSpec } from '../../docker/types'
 import { isReady, nameOf } from '../nodes';
 
 /**
- * States of a task: new, pending, assigned, accepted, preparing, ready, starting, running, then one of the final states
- * below.
+ * A task goes through these states in this order, then runs, and ends in one of the final states below.
  * Source: swarmkit design/task_model.md.
  */
+export const EARLY_STATES: readonly string[] = [
+  'new',
+  'pending',
+  'assigned',
+  'accepted',
+  'preparing',
+  'ready',
+  'starting',
+];
 const FAILED_STATES = ['failed', 'rejected'];
 const ENDED_STATES = [...FAILED_STATES, 'complete', 'shutdown', 'remove', 'orphaned'];
 

@@ -86,7 +86,7 @@ describe('the drain of a node', () => {
       done: true,
     });
     const back = judgeRestored(look(tasks, [everywhere]), new Set([everywhere.ID]));
-    expect(back).toEqual({ done: false, missing: 'all 2/3 running', lacking: 1 });
+    expect(back).toEqual({ done: false, missing: 'all 2/3 running', lacking: 7 });
   });
 });
 
@@ -96,6 +96,21 @@ describe('reactivating a node', () => {
     const verdict = judgeRestored(look([...running(web, 'node2'), homeless]), new Set([web.ID]));
     expect(verdict).toMatchObject({ done: false });
     expect(judgeRestored(look(running(web, 'node2', 'node1')), new Set([web.ID]))).toEqual({ done: true });
+  });
+
+  it('gets on with each state of a task, though none runs yet', () => {
+    const lacking = (...states: string[]): object => {
+      const tasks = states.map((state, index) => aTask(web, { node: 'node1', slot: index + 1, state }));
+      return judgeRestored(look(tasks), new Set([web.ID]));
+    };
+    expect([
+      lacking(),
+      lacking('preparing', 'assigned'),
+      lacking('preparing', 'preparing'),
+      lacking('starting', 'preparing'),
+      lacking('running', 'preparing'),
+      lacking('running', 'failed'),
+    ]).toMatchObject([14, 8, 6, 4, 3, 7].map((count) => ({ lacking: count })));
   });
 });
 
