@@ -176,7 +176,9 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
   const stopCounting = await startCounting(node, [...suspects.keys()], probing);
   const results = await connect(node, targets, probing.deadline.fit(RETRY_SECONDS), probing);
   const end = performance.now();
-  const riseOf = await stopCounting();
+  // The counters only explain why a port takes no connection, and a busy node takes a second to read them.
+  const areAllOpen = [...suspects.keys()].every((port) => results(ownTarget(port)) === 'ok');
+  const counting = areAllOpen ? undefined : stopCounting();
   const verdicts = [...suspects].map(async ([port, tasks]): Promise<Verdicts[number]> => {
     const seen = tasks.map(async (task) => {
       const result = results(taskTarget(port, task));
@@ -184,14 +186,8 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
       const listeners = result === 'ok' ? undefined : await probing.listenersOf(task, end);
       return { node: nameOf(task.node), result, listeners };
     });
-    const verdict = brokenOnNode(
-      port,
-      results(ownTarget(port)),
-      await Promise.all(seen),
-      riseOf(port),
-      probing.environment,
-    );
-    return [port, verdict];
+    const [taskResults, riseOf] = await Promise.all([Promise.all(seen), counting]);
+    return [port, brokenOnNode(port, results(ownTarget(port)), taskResults, riseOf?.(port) ?? {}, probing.environment)];
   });
   return Promise.all(verdicts);
 }

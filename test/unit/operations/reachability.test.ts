@@ -105,6 +105,11 @@ it('a healthy swarm takes one call for each node that is Ready', async () => {
   ]);
 });
 
+it('a port that answers at the second try doesn’t wait for its counters', async () => {
+  const { calls } = await probe({ results: { 'node2 own': ['silent', 'ok'] } });
+  expect(calls.at(-1)).toMatch(/^node2 connecting to published ports: own\/8080 own\/8080 /);
+});
+
 it.each<[string, Situation]>([
   ['a service that isn’t declared', { isDeclared: false }],
   ['a service without a running task', { taskState: 'starting' }],
