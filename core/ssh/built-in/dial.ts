@@ -2,6 +2,7 @@
  * Makes one attempt to log in with the package ssh2, and returns the login as a `Link`. The machine has to show the
  * expected host key (`connection.hostKey`), and known_hosts must not mark that key as revoked.
  */
+import { type Duplex } from 'node:stream';
 import { Client, type ClientErrorExtensions, type ExecOptions, type ServerHostKeyAlgorithm } from 'ssh2';
 import { Failure } from '../../errors';
 import { untilAborted, within } from '../../time-limit';
@@ -39,16 +40,36 @@ export async function logIn(connection: Connection, attempt: Attempt): Promise<L
       // Turns off ssh2's own time limit, as `attempt.signal` ends the attempt.
       readyTimeout: 0,
       keepaliveInterval: attempt.keepaliveSeconds * 1000,
-      keepaliveCountMax: KEEPALIVE_MISSES,
+      // closeWhenSilent counts instead.
+      keepaliveCountMax: Infinity,
       // The server's name says nothing about its features.
       strictVendor: false,
     });
     await untilAborted(attempt.signal, ready);
+    closeWhenSilent(transport, attempt.keepaliveSeconds);
     return link;
   } catch (error) {
     transport.destroy();
     throw error;
   }
+}
+
+/**
+ * Closes the connection if nothing at all arrives for several keepalives, as OpenSSH does. ssh2 only counts the answers
+ * to its keepalives, and these wait behind the data: at 0.5 Mbit/s, an upload's 2 MB window takes 32 s.
+ */
+function closeWhenSilent(transport: Duplex, keepaliveSeconds: number): void {
+  let misses = 0;
+  const timer = setInterval(() => {
+    if (++misses > KEEPALIVE_MISSES) transport.destroy();
+  }, keepaliveSeconds * 1000).unref();
+  transport.on('data', () => {
+    misses = 0;
+    timer.refresh();
+  });
+  transport.once('close', () => {
+    clearInterval(timer);
+  });
 }
 
 /** Resolves after the login, and rejects with the first error. */

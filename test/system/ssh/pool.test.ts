@@ -1,6 +1,18 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { StepError } from '../../../core/errors';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { SshServer, until } from '../../unit/ssh/server';
+
+/** Passes on 500 kB a second. */
+async function* slowLine(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) {
+    yield chunk;
+    await sleep(chunk.length / 500);
+  }
+}
 
 describe('the pool of connections', () => {
   let server: SshServer;
@@ -70,6 +82,23 @@ describe('the pool of connections', () => {
     server.freeze();
     await expect(running).rejects.toMatchObject({ code: 'dropped' });
     await impatient.close();
+  });
+
+  it('keeps a connection whose keepalives wait behind its data on a slow line', async () => {
+    const proxy = createServer((socket) => {
+      const { host, port = 22 } = server.connection;
+      pipeline(socket, slowLine, connect(port, host), socket).catch(() => undefined);
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const alert = new ConnectionPool({ keepaliveSeconds: 0.3 });
+    try {
+      const machine = await alert.get('node1', { ...server.connection, port: (proxy.address() as AddressInfo).port });
+      const stdin = 'x'.repeat(1_000_000);
+      expect(await machine.run('copying', 'cat', { stdin })).toHaveLength(stdin.length);
+    } finally {
+      await alert.close();
+      proxy.close();
+    }
   });
 
   it('keeps an idle connection open', async () => {
