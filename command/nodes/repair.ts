@@ -29,6 +29,9 @@ import { announceChanges } from './announce-changes';
 /** Time for a node to register after a step, or for the managers to notice that it has left: six heartbeats of 5 s. */
 const SETTLE_SECONDS = 40;
 
+/** Time for a fault that may pass. A worker that has lost its manager tries again after up to 8 s. */
+const PASSING_SECONDS = 60;
+
 interface RepairOptions extends ScreenChoice {
   yes?: true;
 }
@@ -71,6 +74,7 @@ async function takeSteps(running: RunningEnvironment, { yes }: RepairOptions): P
   const taken: Repair[] = [];
   let condition = await examine(running);
   for (;;) {
+    condition = await letFaultsPass(condition, taken, running);
     const next = nextRepair(condition.machines, condition.hasLeader, taken);
     if (!next) return condition;
     for (const { name, faults } of condition.machines)
@@ -82,6 +86,24 @@ async function takeSteps(running: RunningEnvironment, { yes }: RepairOptions): P
     taken.push(next);
     condition = await examineAfter({ ...next, machines }, running);
   }
+}
+
+/** Examines the machines again while the next step is for a fault that may pass, for up to PASSING_SECONDS. */
+async function letFaultsPass(
+  first: SwarmCondition,
+  taken: readonly Repair[],
+  running: RunningEnvironment,
+): Promise<SwarmCondition> {
+  const end = Date.now() + PASSING_SECONDS * 1000;
+  let condition = first;
+  while (Date.now() < end) {
+    const next = nextRepair(condition.machines, condition.hasLeader, taken);
+    if (!next?.mayPass) break;
+    if (condition === first) print(`${next.machines.join(', ')}: waiting up to a minute for it to come back by itself`);
+    await pause(2, running.signal);
+    condition = await examine(running);
+  }
+  return condition;
 }
 
 async function examine(running: RunningEnvironment): Promise<SwarmCondition> {

@@ -69,6 +69,8 @@ export interface Fault extends Cause {
   step?: NodeStep;
   /** True if the node won't become Ready however long a run waits. */
   isFinal?: true;
+  /** True if the fault usually ends by itself within a minute, so that its step would restart tasks for nothing. */
+  mayPass?: true;
   /** True if the node may work all the same, so that the fault comes last, and explains no other failure. */
   isMild?: true;
   /** True if the engine isn't a member of any swarm. */

@@ -40,7 +40,9 @@ function unregistered({ inSwarm }: Evidence, { environment }: Surroundings): Fau
   // A new leader gives each node half a minute.
   if (inSwarm === 'unknown') return [{ cause, fix: 'wait a minute' }];
   if (inSwarm !== 'down' && inSwarm !== 'unreachable') return [];
-  return [{ cause, fix: `wait a minute; if it lasts, ${stepFix('restart', environment)}`, step: 'restart' }];
+  return [
+    { cause, fix: `wait a minute; if it lasts, ${stepFix('restart', environment)}`, step: 'restart', mayPass: true },
+  ];
 }
 
 export function surroundingsOf(machines: readonly Evidence[], environment: string): Surroundings {

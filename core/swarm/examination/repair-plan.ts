@@ -12,6 +12,8 @@ export interface Repair {
   step: RepairStep;
   /** Names of the machines. */
   machines: string[];
+  /** True if the fault may end by itself, so that the step has to wait. Default: false. */
+  mayPass?: true;
 }
 
 /**
@@ -28,8 +30,12 @@ export function nextRepair(
   const needing = (step: RepairStep): string[] =>
     machines.filter(({ name, faults }) => faults[0]?.step === step && isNew(step, name)).map(({ name }) => name);
   if (needing('start').length > 0) return { step: 'start', machines: needing('start') };
-  // One at a time, as a node may still have a vote and running tasks.
-  if (needing('restart').length > 0) return { step: 'restart', machines: needing('restart').slice(0, 1) };
+  // One at a time, as a node may still have a vote and running tasks. A fault that may pass comes last, as it is often
+  // the effect of another: a worker can't register while its manager hangs.
+  const toRestart = machines.filter(({ name }) => needing('restart').includes(name));
+  const stuck = toRestart.find(({ faults }) => !faults[0]?.mayPass);
+  if (stuck) return { step: 'restart', machines: [stuck.name] };
+  if (toRestart[0]) return { step: 'restart', machines: [toRestart[0].name], mayPass: true };
   if (hasLeader) return needing('rejoin').length > 0 ? { step: 'rejoin', machines: needing('rejoin') } : undefined;
   if (!mustFormAgain(machines) || taken.some(({ step }) => step === 'reform')) return undefined;
   // All machines that are still in the old swarm take this step. Managers come last, so that `mustFormAgain` is still

@@ -60,6 +60,19 @@ it('repair starts Docker once the cause is gone, and goes no further before', as
   expect(await repair()).toContain(`${NAME}: healthy`);
 });
 
+it('repair kills no Docker that registers again by itself', async () => {
+  const { membership } = simulation.machine(idle());
+  if (!membership) throw new Error('the worker is in no swarm');
+  const state = jest.spyOn(membership.member, 'state', 'get').mockReturnValue('down');
+  const register = (): Promise<void> => {
+    state.mockRestore();
+    return Promise.resolve();
+  };
+  const text = await environment.cutOff('repair', /waiting up to a minute|killing/, register);
+  expect(text).toContain(`${NAME}: healthy`);
+  expect(text).not.toContain('killing');
+});
+
 it('repair asks before it discards a swarm state, and the node joins again', async () => {
   await breakDocker(idle(), PANIC);
   expect(await status()).toMatch(/panic: bad page .*\n {2}fix: discard the node’s swarm state/);

@@ -43,7 +43,12 @@ export const docker: Check = {
       return { cause: 'the machine runs, but Docker is stopped', fix: stepFix('start', environment), step: 'start' };
     const fix = stepFix('restart', environment);
     if (unit === 'starting')
-      return { cause: 'Docker is still starting', fix: `wait a minute; if it lasts, ${fix}`, step: 'restart' };
+      return {
+        cause: 'Docker is still starting',
+        fix: `wait a minute; if it lasts, ${fix}`,
+        step: 'restart',
+        mayPass: true,
+      };
     const cause = `the machine runs, but Docker doesn’t answer (${engine.failure})`;
     return { cause, fix, step: 'restart', isFinal: true };
   },
