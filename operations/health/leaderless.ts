@@ -51,12 +51,16 @@ export function leaderlessHealth(
   };
 }
 
-/** Reports the services that have no container on any machine that answers. */
+/** Reports the services that have no container on any machine whose Docker answers. */
 function unseenFindings(services: readonly string[], machines: readonly ExaminedMachine[]): Finding[] {
   const running = new Set(machines.flatMap(({ answers }) => answers.engine?.tasks.map(({ service }) => service) ?? []));
   const unseen = services.filter((name) => !running.has(name));
   if (unseen.length === 0) return [];
-  const cause = `no machine that answers runs ${unseen.join(', ')}`;
+  const silent = machines.filter((machine) => !hasWorkingEngine(machine)).map(({ name }) => name);
+  const cause =
+    silent.length === 0
+      ? `no machine runs ${unseen.join(', ')}`
+      : `no task of ${unseen.join(', ')} was found; it is unknown what runs on ${silent.join(', ')}`;
   return [{ severity: 'problem', code: 'service-failing', services: unseen, cause, fix: 'bring the quorum back' }];
 }
 

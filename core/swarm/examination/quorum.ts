@@ -34,7 +34,9 @@ export function missingQuorum(machines: readonly ExaminedMachine[], environment:
   const ifLost = managers.every(isThere)
     ? ''
     : `; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
-  return { ...quorum, fix: `bring the managers back, as told below${ifLost}` };
+  const fix = `bring the managers back, as told below${ifLost}`;
+  if (managers.some(({ answers }) => !answers.loginFailure)) return { ...quorum, fix };
+  return { ...quorum, cause: 'no login to a manager works, so it is unknown whether the swarm has a leader', fix };
 }
 
 function countText(working: number, total: number): string {

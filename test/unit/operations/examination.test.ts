@@ -210,7 +210,7 @@ it('without quorum, status lists what runs on each machine', () => {
     'home',
     leaderlessHealth('home', judgeMachines(recordedMachines('no-quorum'), 'home'), ['shop_db', 'shop_mail']),
   );
-  expect(text).toContain('no machine that answers runs shop_mail\n');
+  expect(text).toMatch(/^no task of shop_mail was found; it is unknown what runs on node1, node\d$/m);
   expect(text).toMatch(/^node1 +manager .* unknown$/m);
   expect(text).toMatch(/^node4 +worker .* shop_db\.1( shop_web\.\d)*$/m);
 });

@@ -17,15 +17,16 @@ export const login: Check = {
     return {
       cause: `is Ready in the swarm, but doesn’t answer over SSH (${cause})`,
       fix:
-        'if it has just failed, it will be down within 30 s; otherwise look at its console for a stopped sshd, ' +
-        'a firewall, a changed address, a failed disk or a full conntrack table',
+        'if it has just failed, it will be down within 30 s; otherwise look at its console for a high load, ' +
+        'a stopped sshd, a firewall, a changed address, a failed disk or a full conntrack table',
     };
   },
 };
 
 function startOrRemove(lost: Evidence, { environment, machines }: Surroundings): string {
   // Without a leader, `up` can't remove a node, so that isn't offered. A separate finding explains the lost quorum.
-  if (lost.inSwarm === 'no leader') return 'start the machine';
+  if (lost.inSwarm === 'no leader')
+    return 'start the machine; if it runs, it may only be overloaded, so try again later';
   const edits = [`take it out of Pulumi.${environment}.yaml`, ...roleChange(lost, machines)].join(', ');
   return `start the machine; if it is lost for good, ${edits}, and run: ${commandLine('up', environment)}`;
 }

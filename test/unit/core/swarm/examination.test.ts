@@ -134,6 +134,21 @@ describe('the ladder of repairs', () => {
     expect(nextRepair(swarmOf(states, hasLeader), hasLeader, [])).toEqual(repair);
   });
 
+  it('restarts a Docker that hangs before one that has yet to register', () => {
+    const next = (last: State) => {
+      const machines = swarmOf(['works', 'works', 'works', last], true);
+      return nextRepair(judged(machines.map((one, at) => (at === 1 ? { ...one, inSwarm: 'down' } : one))), true, []);
+    };
+    expect([next('hangs'), next('works')]).toEqual([
+      { step: 'restart', machines: ['n4'] },
+      { step: 'restart', machines: ['n2'], mayPass: true },
+    ]);
+  });
+
+  it('says nothing of the leader if no manager was seen', () => {
+    expect(missingQuorum(swarmOf(['off', 'off', 'off', 'works'], false), 'home').cause).toMatch(/unknown whether/);
+  });
+
   it('knows when a restart takes the last vote that the quorum needs', () => {
     const [first, second, third] = swarmOf(['works', 'works', 'works'], true) as [
       ExaminedMachine,
