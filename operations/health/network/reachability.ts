@@ -163,22 +163,30 @@ async function judgeFromNode(plan: ReachabilityPlan, quick: ResultLookup, probin
   });
   await Promise.all(classified);
   if (suspects.size === 0) return decided;
-  const again = tryAgain(plan.node, suspects, probing);
+  const again = tryAgain(plan.node, suspects, quick, probing);
   return [...decided, ...(await again.catch((error: unknown) => allUnknown([...suspects.keys()], firstLineOf(error))))];
 }
 
-/** Retries ports with a longer timeout, and also connects directly to the given tasks behind each port. */
-async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing: ProbeAccess): Promise<Verdicts> {
-  const targets = [...suspects].flatMap(([port, tasks]) => [
-    ...Array<string>(RETRY_CONNECTIONS).fill(ownTarget(port)),
-    ...tasks.map((task) => taskTarget(port, task)),
-  ]);
-  const stopCounting = await startCounting(node, [...suspects.keys()], probing);
+/**
+ * Retries with a longer timeout: the ports that have taken no connection, and the given tasks behind each port. The
+ * packet counters only explain why a port takes none. They aren't read otherwise, as that takes a busy node seconds.
+ */
+async function tryAgain(
+  node: ApiNode,
+  suspects: Map<Port, PortTask[]>,
+  quick: ResultLookup,
+  probing: ProbeAccess,
+): Promise<Verdicts> {
+  const closed = [...suspects.keys()].filter((port) => quick(ownTarget(port)) !== 'ok');
+  const targets = [
+    ...closed.flatMap((port) => Array<string>(RETRY_CONNECTIONS).fill(ownTarget(port))),
+    ...[...suspects].flatMap(([port, tasks]) => tasks.map((task) => taskTarget(port, task))),
+  ];
+  const stopCounting = closed.length > 0 ? await startCounting(node, closed, probing) : undefined;
   const results = await connect(node, targets, probing.deadline.fit(RETRY_SECONDS), probing);
   const end = performance.now();
-  // The counters only explain why a port takes no connection, and a busy node takes a second to read them.
-  const areAllOpen = [...suspects.keys()].every((port) => results(ownTarget(port)) === 'ok');
-  const counting = areAllOpen ? undefined : stopCounting();
+  const resultOf = (port: Port): PortResult | undefined => (closed.includes(port) ? results(ownTarget(port)) : 'ok');
+  const counting = closed.some((port) => resultOf(port) !== 'ok') ? stopCounting?.() : undefined;
   const verdicts = [...suspects].map(async ([port, tasks]): Promise<Verdicts[number]> => {
     const seen = tasks.map(async (task) => {
       const result = results(taskTarget(port, task));
@@ -187,7 +195,7 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
       return { node: nameOf(task.node), result, listeners };
     });
     const [taskResults, riseOf] = await Promise.all([Promise.all(seen), counting]);
-    return [port, brokenOnNode(port, results(ownTarget(port)), taskResults, riseOf?.(port) ?? {}, probing.environment)];
+    return [port, brokenOnNode(port, resultOf(port), taskResults, riseOf?.(port) ?? {}, probing.environment)];
   });
   return Promise.all(verdicts);
 }

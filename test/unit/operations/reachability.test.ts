@@ -105,6 +105,11 @@ it('a healthy swarm takes one call for each node that is Ready', async () => {
   ]);
 });
 
+it('only the task is tried again if its port has answered', async () => {
+  const { calls } = await probe({ results: { 'node2 task': ['silent', 'ok'] } });
+  expect(calls.slice(2)).toEqual(['node2 connecting to published ports: task/8080/10.0.0.5']);
+});
+
 it('a port that answers at the second try doesn’t wait for its counters', async () => {
   const { calls } = await probe({ results: { 'node2 own': ['silent', 'ok'] } });
   expect(calls.at(-1)).toMatch(/^node2 connecting to published ports: own\/8080 own\/8080 /);
