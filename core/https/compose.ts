@@ -55,6 +55,18 @@ const SCRATCH = { type: 'tmpfs', target: '/data' };
 /** Caddy's binary has this file capability in the image, and doesn't start if the container lacks it. */
 const NEEDED_BY_CADDY = 'NET_BIND_SERVICE';
 
+/**
+ * Tells swarm when a task is ready, and never ends one. A check also fails if Docker can't start it, as on a full disk or
+ * an overloaded node, so `retries` is the highest number that swarm stores. A task that never gets ready fails its release
+ * at the time limit. ready.sh explains the timeout of 100 days.
+ */
+const READINESS_CHECK = {
+  test: ['CMD', 'sh', `/${FILES.ready}`],
+  interval: '1s',
+  timeout: '2400h',
+  retries: 2 ** 31 - 1,
+};
+
 const HEALTHY = { condition: 'service_healthy' };
 
 type Routing = Pick<Proxies, 'image' | 'sites'>;
@@ -143,7 +155,7 @@ function serviceRunning(script: string, image: string, update: object): object {
     read_only: true,
     cap_drop: ['ALL'],
     cap_add: [NEEDED_BY_CADDY],
-    healthcheck: { test: ['CMD', 'sh', `/${FILES.ready}`], interval: '1s', timeout: '10m' },
+    healthcheck: READINESS_CHECK,
     stop_grace_period: STOP_GRACE_PERIOD,
     deploy: {
       mode: 'global',

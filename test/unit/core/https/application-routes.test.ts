@@ -73,3 +73,11 @@ it('has its routes read with those of the environment, also from proxies of 0.5.
   for (const own of ['https_routes', 'https_tls-proxy'])
     expect(routesAmong([...others, labelled(own, 'blog')]).map(({ name }) => name)).toEqual(['blog.org', 'shop.org']);
 });
+
+it('has no service that failing health checks would end, nor have the proxies', () => {
+  const stacks = [proxiesWith({ sites: [siteOf('blog')] }), applicationWith(siteOf('shop'))];
+  const checks = stacks.flatMap(({ services }) => Object.values(services).map(({ healthcheck }) => healthcheck));
+  expect(checks).toHaveLength(5);
+  // At one failure a second, these last for 68 years.
+  for (const check of checks) expect(check).toMatchObject({ interval: '1s', retries: 2 ** 31 - 1 });
+});
