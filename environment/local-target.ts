@@ -65,13 +65,13 @@ export class LocalTarget {
   }
 
   /**
-   * Returns a problem for each volume that is `pinned` in the application, but `disposable` in the environment. Only
+   * Returns a problem for each volume that pins services in the application, but `disposable` in the environment. Only
    * the environment's policy decides whether a node may be removed with a volume, so that data would be unprotected.
    */
   private unprotectedVolumes({ volumes = {} }: ApplicationSettings): Problem[] {
     const { name, volumes: policies } = this.environment;
     return Object.keys(volumes)
-      .filter((volume) => volumes[volume] === 'pinned' && policyOf(volume, policies) === 'disposable')
+      .filter((volume) => volumes[volume] !== 'disposable' && policyOf(volume, policies) === 'disposable')
       .map((volume) => ({
         path: 'volumes',
         message: `the environment ${name} would remove a node with this data; add \`${volume}: pinned\` to its volumes`,

@@ -362,8 +362,8 @@ export interface ClusterSpec {
   snapshotInterval?: pulumi.Input<number>;
 }
 
-/** `pinned` keeps services on the node that has the volume. `disposable` lets them start on an empty one. */
-export type VolumePolicy = 'pinned' | 'disposable';
+/** `pinned` keeps services on the node that has the volume. `disposable` lets them start on an empty one. `shared` pins them too, and lets them start while somebody else’s container writes there. */
+export type VolumePolicy = 'pinned' | 'disposable' | 'shared';
 
 /** The rules by which a file of `env_file` is read. */
 export type EnvFileFormat = 'raw' | 'compose';
@@ -782,7 +782,7 @@ export interface StackArgs {
   answerTimeoutSeconds?: pulumi.Input<number>;
   /** Seconds to wait for a removal. If set, it is also the default of `startTimeoutSeconds` and `answerTimeoutSeconds`. Default: 300. */
   convergeTimeoutSeconds?: pulumi.Input<number>;
-  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node with the data; `disposable` lets them start empty elsewhere. Default: all are pinned. */
+  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node with the data; `disposable` lets them start empty elsewhere; `shared` pins them, and lets them start while somebody else’s container writes there. Default: all are pinned. */
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
   /** How the backups of the swarm’s owner save its volumes. A change restarts no task. Default: all volumes with data, with a pause. */
   backup?: pulumi.Input<StackBackup>;

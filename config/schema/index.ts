@@ -83,7 +83,7 @@ export const environmentSchema = z.strictObject({
   membership: membership.default({}).meta({ description: 'Settings for all nodes.' }),
   nodes: z.array(node).min(1).meta({ description: 'The nodes of the swarm, in any order.' }),
   volumes: z
-    .record(text, z.enum(['pinned', 'disposable']))
+    .record(text, z.enum(['pinned', 'disposable', 'shared']))
     .optional()
     .meta(about(volumes)),
   backup: backup.optional().meta({

@@ -98,8 +98,8 @@ export interface ApiListedContainer {
   /** Such as `created`, `running`, `paused` or `exited`. */
   State: string;
   Labels: Record<string, string> | null;
-  /** Only volumes have a name. */
-  Mounts?: { Name?: string; Destination: string }[] | null;
+  /** Only volumes have a name. `Source` is a path of the machine, and `RW` is true for a writable mount. */
+  Mounts?: { Name?: string; Source?: string; Destination: string; RW?: boolean }[] | null;
 }
 
 /** An image on one machine. */

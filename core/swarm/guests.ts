@@ -5,7 +5,8 @@
  * Each stack, and each host name of a site, belongs to one environment, which this file calls its "holder". The swarm
  * shows that in two ways: a guest's services have a label, and each of its applications has a record in a config.
  */
-import type { ApiService, ApiSwarmFile, ServiceSpec } from '../docker/types';
+import { STACK_LABEL } from '../compose/objects';
+import type { ApiMount, ApiService, ApiSwarmFile, ServiceSpec } from '../docker/types';
 import { servedNames } from '../https/route-labels';
 import { isHttpsStack } from '../https/sites';
 import { grouped } from '../records';
@@ -14,6 +15,12 @@ import { stackOf } from './specs';
 
 /** Label of a guest's services, and of its record of failures. Its value is the guest's name. The owner's have none. */
 export const GUEST_LABEL = 'pulumi-swarm.guest';
+
+/**
+ * Label of a temporary guest's services, and of the volumes that these create (data/volume-holders.ts). Its value is the
+ * guest's name.
+ */
+export const CREATOR_LABEL = 'pulumi-swarm.created-by';
 
 /** Label of a config with a {@link GuestRecord}; its value is the version of the format. */
 export const GUEST_RECORD_LABEL = 'pulumi-swarm.application';
@@ -34,6 +41,11 @@ export interface GuestRecord extends HeldNames {
   application: string;
   /** True if its volumes and images are deleted with it. */
   isTemporary: boolean;
+  /**
+   * True if its volumes get {@link CREATOR_LABEL}. A temporary guest that 0.6.0 has deployed does without, as a new label
+   * in a mount would restart its tasks. For that guest, a volume with the label of one of its stacks is its own.
+   */
+  labelsVolumes?: true;
   needs: readonly OwnerKey[];
   /** The stacks that it has declared earlier, whose volumes may still be there. */
   formerStacks: readonly string[];
@@ -48,6 +60,41 @@ export function guestOf({ Labels }: Pick<ServiceSpec, 'Labels'>): string | undef
 /** @param guest undefined for the owner */
 export function withGuestLabel(spec: ServiceSpec, guest: string | undefined): ServiceSpec {
   return guest === undefined ? spec : { ...spec, Labels: { ...spec.Labels, [GUEST_LABEL]: guest } };
+}
+
+/**
+ * Labels a temporary guest's service, and its mounts of the stack's volumes. Docker only gives the labels of a mount to
+ * a volume that it creates for that mount. Any other service is returned as it is.
+ * @param configs the swarm's, with the records of its guests
+ */
+export function withCreatorLabels(spec: ServiceSpec, configs: readonly ApiSwarmFile[]): ServiceSpec {
+  const [guest, stack = ''] = [guestOf(spec), stackOf(spec)];
+  const { ContainerSpec } = spec.TaskTemplate;
+  if (guest === undefined || !ContainerSpec) return spec;
+  const record = guestRecordsAmong(configs).find((one) => one.guest === guest && one.stacks.includes(stack));
+  if (!record?.labelsVolumes) return spec;
+  const creator = { [CREATOR_LABEL]: guest };
+  const withLabel = (mount: ApiMount): ApiMount => {
+    const { Source, VolumeOptions } = mount;
+    if (!Source?.startsWith(`${stack}_`)) return mount;
+    return { ...mount, VolumeOptions: { ...VolumeOptions, Labels: { ...VolumeOptions?.Labels, ...creator } } };
+  };
+  const Mounts = ContainerSpec.Mounts?.map(withLabel);
+  return {
+    ...spec,
+    Labels: { ...spec.Labels, ...creator },
+    TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Mounts } },
+  };
+}
+
+/** Returns the labels of a volume that is created for a service, and isn't in its compose file. */
+export function volumeLabelsOf(spec: ServiceSpec): Record<string, string> {
+  const creator = spec.Labels?.[CREATOR_LABEL];
+  return { [STACK_LABEL]: stackOf(spec) ?? '', ...(creator !== undefined && { [CREATOR_LABEL]: creator }) };
+}
+
+export function stacksEverOf({ stacks, formerStacks }: GuestRecord): string[] {
+  return [...stacks, ...formerStacks];
 }
 
 /** @param id makes the name unique, as a config can't be changed */

@@ -1,6 +1,6 @@
 /**
- * Keeps a service from starting without its data. Code that starts, replaces or removes tasks, such as a release or a
- * drain, gets a `DataGuard` for each stack, and takes these steps:
+ * Keeps a service from starting without its data, or on somebody else's. Code that starts, replaces or removes tasks,
+ * such as a release or a drain, gets a `DataGuard` for each stack, and takes these steps:
  * 1. `check` reads where the data is, and refuses if a service would no longer find it.
  * 2. `secure` moves files out of the unnamed volumes that swarm would delete with their tasks.
  * 3. The caller makes its change.
@@ -23,6 +23,7 @@ import { volumeMounts } from '../../core/swarm/data/volumes/local';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import { keptOwners, withKeptOwners } from '../../core/swarm/data/volumes/owners';
 import { isReady, nameOf } from '../../core/swarm/nodes';
+import { type Start } from '../../core/swarm/releases/starts';
 import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { imageOf, stackOf } from '../../core/swarm/specs';
@@ -36,6 +37,7 @@ import { waitForServices } from '../services/wait';
 import { bringsOtherFiles } from './image-files';
 import { findPulledDigests, readNextImage } from './images';
 import { readNextPlaces, takeInventory } from './inventory';
+import { findOtherHolders, findOtherWriters } from './other-users';
 import { giveVolumesToUser } from './owners';
 import { type DataAccess, NodeReader } from './reader';
 import { ownRecord, recordData } from './record';
@@ -65,6 +67,8 @@ export class DataGuard implements StackData {
   recorded?: Inventory;
   /** The kept mounts that would hide files of a new image. Filled by {@link compareImages}. */
   readonly hiddenFiles: InheritedVolume[] = [];
+  /** Set by {@link findOtherUsers}. */
+  otherUsers?: Cause;
   private readonly rescues: Rescue[] = [];
   /** The guards of other stacks whose services this change removes. */
   private readonly predecessors: DataGuard[] = [];
@@ -138,6 +142,18 @@ export class DataGuard implements StackData {
     const sources = { reader: this.access.reader, logins: this.change.logins ?? {} };
     for (const volume of inheritedVolumes(plan))
       if (await bringsOtherFiles(volume, inventory, sources, context)) this.hiddenFiles.push(volume);
+  }
+
+  /**
+   * Finds out whether somebody else holds a volume of the touched services, or writes to files on which they start.
+   * @param declaredStacks the stacks of this run, which may share files with this one
+   */
+  async findOtherUsers(starts: readonly Start[], declaredStacks: readonly string[] = []): Promise<void> {
+    const { record, snapshot: swarm, touched } = this.change;
+    const specs = this.plan.specs.filter(({ Name }) => touched.has(Name));
+    this.otherUsers =
+      (await findOtherHolders(specs, swarm, this.access)) ??
+      (await findOtherWriters({ starts, swarm, record, declaredStacks }, this.access));
   }
 
   /** Also guards the services of other stacks that the change removes. */

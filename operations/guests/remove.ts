@@ -3,8 +3,7 @@
  * labels of their services, and by the guest's records in the swarm.
  */
 import { isHttpsStack } from '../../core/https/sites';
-import { stacksEverOf } from '../../core/swarm/data/guest-leftovers';
-import { guestOf, type GuestRecord } from '../../core/swarm/guests';
+import { guestOf, type GuestRecord, stacksEverOf } from '../../core/swarm/guests';
 import { stackOf } from '../../core/swarm/specs';
 import { readSwarm, viewStack } from '../access/services';
 import type { StepContext } from '../context';

@@ -32,6 +32,7 @@ import { changeService } from '../access/services';
 import { runOnFiles } from '../data/files';
 import { guardServices } from '../data/guard';
 import { labelNodes } from '../data/labels';
+import { assertNoOtherWriters } from '../data/other-users';
 import { NodeReader } from '../data/reader';
 import { readRecords, recordData, renewBackupNotes } from '../data/record';
 import { pinTemporarily, removeTemporaryPins, type Selection } from '../data/temporary-pins';
@@ -42,9 +43,13 @@ import type { VolumeSwarm } from './swarm';
 
 /**
  * Brings the images to the nodes on which the services will start.
- * @throws StepError (`refused`) if a service that runs now couldn't start there
+ * @throws StepError (`refused`) if a service that runs now couldn't start there, or would meet another writer
  */
-export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {
+export async function prepareUsers(
+  swarm: VolumeSwarm,
+  handover: Handover,
+  snapshot: SwarmSnapshot,
+): Promise<Relocation> {
   const starts = handover.stopping.flatMap((service): Start[] => {
     const spec = started(service.Spec);
     const { nodes = nodesWithDataOf(service, snapshot) } =
@@ -64,6 +69,7 @@ export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: S
     ),
     work: { subject: handover.volumes.join(', '), step: 'preparing its services', outcome: 'none was stopped' },
   };
+  await assertNoOtherWriters({ starts, swarm: snapshot }, plan.work, swarm, swarm.context);
   return Relocation.prepare(plan, swarm, swarm.context);
 }
 

@@ -6,7 +6,7 @@ import { repositoryOf } from '../../compose/image';
 import { STACK_LABEL } from '../../compose/objects';
 import type { ApiListedContainer, ApiListedImage, ApiNode, ApiService, ApiVolume } from '../../docker/types';
 import { HTTPS_STACK } from '../../https/sites';
-import { type GuestRecord, isSameApplication } from '../guests';
+import { type GuestRecord, isSameApplication, stacksEverOf } from '../guests';
 import { stackOf } from '../specs';
 import type { DataRecord } from './record';
 import { ANCHOR_LABEL } from './unnamed';
@@ -29,10 +29,6 @@ export interface Leftovers {
   usedVolumes: string[];
   /** The repositories whose unused images are deleted. */
   repositories: readonly string[];
-}
-
-export function stacksEverOf({ stacks, formerStacks }: GuestRecord): string[] {
-  return [...stacks, ...formerStacks];
 }
 
 /** Decides what may be deleted. @param record the record of the removed application */

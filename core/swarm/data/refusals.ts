@@ -49,13 +49,15 @@ export interface StackData {
   keys?: ReadonlyMap<string, string>;
   /** Why a service with data can't get its next image. Default: all can. */
   pullFailure?: Cause;
+  /** Who else holds a volume of a starting service, or writes to its files. Default: nobody. */
+  otherUsers?: Cause;
   /** The kept volumes that would hide files of a new image. Default: none. */
   hiddenFiles?: readonly InheritedVolume[];
 }
 
 /** @param attempted undefined for work that must go on in any case, as a shutdown or a restore */
 export function ruleOnData(data: StackData, attempted: AttemptedChange | undefined, agreements: Agreements): Ruling {
-  const { inventory, plan, keys = new Map<string, string>(), pullFailure } = data;
+  const { inventory, plan, keys = new Map<string, string>(), pullFailure, otherUsers } = data;
   const describe = (loss: Loss): DescribedLoss => {
     const { cause, fix } = describeLoss(loss, inventory, agreements.environment, keys);
     const keeping = loss.reason === 'mount' ? (attempted?.withoutEdit ?? fix) : fix;
@@ -75,6 +77,7 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
     .map(describe)
     .map(({ cause, fix }): Notice => ({ level: 'warn', text: withFix(cause, fix) }));
   if (!attempted) return { notices: warnings };
+  if (otherUsers) return { refusal: { ...attempted, ...otherUsers }, notices: [] };
   if (pullFailure) return { refusal: { ...attempted, ...pullFailure }, notices: [] };
   const losses = plan.losses.filter(({ reason }) => reason !== 'target');
   const ruling = ruleOnLosses(losses.map(describe), attempted, agreements);

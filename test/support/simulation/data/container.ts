@@ -7,6 +7,8 @@ import { type SimulatedMachine } from '../machines/machine';
 import { Folder } from './file-tree';
 import { DOCKER_ROOT, volumeNamed } from './volumes';
 
+type ContainerState = 'created' | 'running' | 'paused' | 'restarting' | 'exited';
+
 interface ContainerRequest {
   name: string;
   image: string;
@@ -14,6 +16,8 @@ interface ContainerRequest {
   mounts: readonly ApiMount[];
   /** Default: it is never started. */
   isRunning?: () => boolean;
+  /** For a container that can pause. Default: `isRunning` decides. */
+  state?: () => ContainerState;
 }
 
 interface Mount extends ApiMount {
@@ -52,8 +56,9 @@ export class SimulatedContainer {
     machine.containersById.set(this.id, this);
   }
 
-  get state(): 'created' | 'running' | 'exited' {
-    const { isRunning } = this.request;
+  get state(): ContainerState {
+    const { isRunning, state } = this.request;
+    if (state) return state();
     if (!isRunning) return 'created';
     return isRunning() ? 'running' : 'exited';
   }
