@@ -7,6 +7,7 @@ import { isRecord } from '../../records';
 import { withKeptOwners } from '../data/volumes/owners';
 import { withoutEncryption } from '../encryption';
 import { withoutRuns } from '../schedules/marks';
+import { withDeclaredFailureAction } from '../services/failure-action';
 import { withoutTimeToStart } from '../services/health-checks';
 import { withoutKeepalive } from '../services/keepalive';
 import { withoutLogLimit } from '../services/log-limit';
@@ -31,7 +32,10 @@ const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 
  */
 export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): Fingerprint {
   // With an empty list, `withKeptOwners` removes the `NoCopy` that a deployment sets on some mounts.
-  const declared = withKeptOwners(withoutTimeToStart(withoutLogLimit(withoutKeepalive(withoutRuns(spec)))), []);
+  const declared = withKeptOwners(
+    withoutTimeToStart(withoutLogLimit(withoutKeepalive(withoutRuns(withDeclaredFailureAction(spec))))),
+    [],
+  );
   // Each described field is taken out of this copy. What remains at the end goes under `other`.
   const undescribed = JSON.parse(JSON.stringify(declared)) as Tree;
   const print: Tree = {};
