@@ -4,7 +4,7 @@
  */
 import { Failure } from '../errors';
 
-export const FORMAT = 8;
+export const FORMAT = 9;
 
 /**
  * True if stored data has an earlier format than this version's, or no number at all.

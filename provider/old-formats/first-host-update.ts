@@ -28,7 +28,7 @@ export function withFirstHostUpdate(resource: AnyResource, run: Run): AnyResourc
     // Up to 0.5.0, a host had a firewall only on request, so the upgrade adds the firewall's package to its inputs.
     // That change may wait, like news about the other hosts and a check that is still due.
     update: async (old, inputs, context) => {
-      if (!old.isOldFormat || !gainsOnlyFirewallPackage(old.inputs, inputs)) return host.update(old, inputs, context);
+      if (!old.isUnnumbered || !gainsOnlyFirewallPackage(old.inputs, inputs)) return host.update(old, inputs, context);
       const changes = Object.keys(host.diff(old, inputs, context).changes);
       const canWait = changes.every((path) => ['packages', OTHER_HOSTS, UNCHECKED].includes(path));
       if (canWait && (await isUnreachable(run, inputs, HOST_NOT_CHECKED, context)))

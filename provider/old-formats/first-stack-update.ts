@@ -1,10 +1,11 @@
 /**
- * Wraps the resource Stack for its first update after a release up to 0.5.0. Those releases protected a stack's data
- * only if the user had set further keys. So the stack is updated even if its inputs are unchanged: `needsSurvey` makes
- * the update pin its services and record their data (../resources/stack/data/survey.ts).
+ * Wraps the resource Stack for its first update after an earlier release. The stack is updated even if its inputs are
+ * unchanged: `needsSurvey` makes the update pin its services, record their data, and tell the nodes what to back up
+ * (../resources/stack/data/survey.ts). Releases up to 0.5.0 protected data only if the user had set further keys, and
+ * 0.6.0 backed up no folders.
  *
- * The update is refused if it would change a service's values or image (compose-reading.ts), or cut RabbitMQ off from
- * its queues. Variables that were secret stay secret (former-secrets.ts).
+ * After a release up to 0.5.0, the update is refused if it would change a service's values or image
+ * (compose-reading.ts), or cut RabbitMQ off from its queues. Variables that were secret stay secret (former-secrets.ts).
  */
 import { changeRefusal } from '../../core/errors';
 import { joinCauses } from '../../core/swarm/cause';
@@ -45,11 +46,11 @@ export function withFirstStackUpdate(resource: AnyResource, run: Run): AnyResour
       ...(old?.isOldFormat ? upgradeNotes(old) : []),
     ],
     warnInPreview: async (news, old, context) => {
-      if (old?.isOldFormat) assertSameReading(news, old, context.agreements);
+      if (old?.isUnnumbered) assertSameReading(news, old, context.agreements);
       await stack.warnInPreview?.(news, old, context);
     },
     update: async (old, inputs, context) => {
-      if (!old.isOldFormat) return stack.update(old, inputs, context);
+      if (!old.isUnnumbered) return stack.update(withSurveyIfOld(old), inputs, context);
       try {
         assertSameReading(inputs, old, context.agreements);
         await assertQueuesKept(inputs, storedRecord(inputs, old), dataAccess(run, inputs, context), context);
@@ -70,8 +71,9 @@ function withSurveyIfOld(old: StoredStack): StoredStack {
  * Returns the preview's lines about the upgrade. A stack whose last deployment has failed gets none, as it is deployed
  * in full anyway.
  */
-function upgradeNotes({ inputs, outputs }: StoredStack): string[] {
+function upgradeNotes({ inputs, outputs, isUnnumbered }: StoredStack): string[] {
   if (Object.keys(outputs.deployed).length === 0) return [];
+  if (!isUnnumbered) return ['recording where its data is (restarts no task)'];
   const notes = ['recording where its data is, and keeping its services there (restarts no task)'];
   if (inputs.stableHostnames) notes.push('a default host name now has a dot, as in db.task1');
   return notes;

@@ -32,7 +32,10 @@ export function withOldFormats(plain: AnyResource, run: Run): AnyResource {
     // An import has no outputs yet.
     const isOld = Object.keys(old.outputs).length > 0 && isOldFormat(`the state of ${token} ${old.id}`, format);
     if (!isOld) return { ...old, outputs };
-    return { ...old, ...upgradeProperties(token, { inputs: old.inputs, outputs }), isOldFormat: true };
+    // The properties have the same shape in formats 8 and 9.
+    if (format !== undefined) return { ...old, outputs, isOldFormat: true };
+    const properties = upgradeProperties(token, { inputs: old.inputs, outputs });
+    return { ...old, ...properties, isOldFormat: true, isUnnumbered: true };
   };
   return Object.assign(Object.create(resource) as AnyResource, {
     diff: (old, news, context) => resource.diff(upgraded(old), news, context),
@@ -46,8 +49,9 @@ export function withOldFormats(plain: AnyResource, run: Run): AnyResource {
     read: async (stored, context) => {
       const old = upgraded(stored);
       const found = await resource.read(old, context);
-      // A resource of an old format stays without a number after a refresh, so that its first update still happens.
-      return found && { ...found, outputs: { ...found.outputs, format: old.isOldFormat ? undefined : FORMAT } };
+      // A resource keeps its old format through a refresh, so that its first update still happens.
+      const format = old.isOldFormat ? stored.outputs.format : FORMAT;
+      return found && { ...found, outputs: { ...found.outputs, format } };
     },
     delete: (old, context) => resource.delete(upgraded(old), context),
     ...(resource.verify && { verify: async (old, news, context) => resource.verify?.(upgraded(old), news, context) }),

@@ -12,7 +12,7 @@ import { getResolved } from '../run/inputs';
 export function withOpenRegistryCheck(resource: AnyResource): AnyResource {
   return Object.assign(Object.create(resource) as AnyResource, {
     verify: async (old, news, context) => {
-      if (old.isOldFormat)
+      if (old.isUnnumbered)
         assertNoPortCloses(old.inputs as unknown as PreflightInputs, news as PreviewInputs<PreflightInputs>);
       await resource.verify?.(old, news, context);
     },

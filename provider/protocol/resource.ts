@@ -96,6 +96,8 @@ export interface Existing<Inputs, Outputs> {
   outputs: Outputs;
   /** Set if an earlier release of this project made the resource's last update. Only old-formats/ reads it. */
   isOldFormat?: true;
+  /** Set if that release was 0.5.0 or earlier, which stored no number of the format. */
+  isUnnumbered?: true;
 }
 
 /**

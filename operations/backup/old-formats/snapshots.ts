@@ -1,6 +1,6 @@
 /**
  * Converts the tags of backups that earlier versions of pulumi-swarm have made to today's format. A restic snapshot has
- * the number of its format as a tag, such as `format:8`.
+ * the number of its format as a tag, such as `format:9`.
  */
 import { isOldFormat } from '../../../core/old-formats/format';
 

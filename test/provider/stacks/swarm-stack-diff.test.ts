@@ -19,7 +19,7 @@ describe('the diff of a stack names', () => {
         clusterId: 'cluster',
         name: 'home',
         data: '[]',
-        format: 8,
+        format: 9,
         deployed: { web: {} },
         observed: { web: {} },
       },
@@ -39,7 +39,7 @@ describe('the diff of a stack names', () => {
         clusterId: 'cluster',
         name: 'home',
         data: '[]',
-        format: 8,
+        format: 9,
         deployed: { web: {} },
         observed: { web: {} },
       },
@@ -62,7 +62,7 @@ describe('the diff of a stack names', () => {
     const observed = { web: { replicas: 5, tty: 'true' }, extra: {} };
     const old = {
       inputs: inputs.value,
-      outputs: { clusterId: 'cluster', name: 'home', data: '[]', format: 8, deployed, observed },
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', format: 9, deployed, observed },
     };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({
       ...{ 'observed.web.replicas': 'UPDATE', 'observed.web.user': 'ADD', 'observed.web.tty': 'DELETE' },
@@ -74,7 +74,7 @@ describe('the diff of a stack names', () => {
     const { inputs } = await plugin.check('swarm:index:Stack', stack);
     const old = {
       inputs: inputs.value,
-      outputs: { clusterId: 'cluster', name: 'home', data: '[]', format: 8, deployed: {}, observed: {} },
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', format: 9, deployed: {}, observed: {} },
     };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({ deployed: 'UPDATE' });
   });
@@ -87,7 +87,7 @@ describe('the diff of a stack names', () => {
       name: 'home',
       nameKey: 'k',
       data: '[]',
-      format: 8,
+      format: 9,
       deployed: { web: {} },
       observed: { web: {} },
     };

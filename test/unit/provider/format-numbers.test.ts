@@ -7,7 +7,7 @@ import { withOldFormats } from '../../../provider/old-formats';
 import { type AnyResource, IncompleteError } from '../../../provider/protocol/resource';
 import { operation } from '../../support/provider/operation';
 
-const LATER = /stored by a later version of pulumi-swarm \(format 9; this one knows 8\)\n {2}fix: install/;
+const LATER = /stored by a later version of pulumi-swarm \(format 10; this one knows 9\)\n {2}fix: install/;
 
 describe('a resource', () => {
   const token = 'swarm:index:Engine';
@@ -40,6 +40,8 @@ describe('a resource', () => {
   it('stays old through a refresh, so that its first update still takes place', async () => {
     const found = await echoing().read(stored({ version: '29' }), context);
     expect(found?.outputs).toEqual({ version: '29', answers: true });
+    const numbered = await echoing().read(stored({ version: '29', format: 8 }), context);
+    expect(numbered?.outputs).toEqual({ version: '29', format: 8 });
   });
 
   it('refuses a later format', async () => {

@@ -94,7 +94,7 @@ describe('a refresh of a swarm whose machines are off', () => {
 
   it('has the stacks checked by the update that finds the machines at new addresses', async () => {
     swarm.isOff = true;
-    const stored = { clusterId: 'ours', name: 'node1', data: '[]', format: 8, deployed: { web: {} } };
+    const stored = { clusterId: 'ours', name: 'node1', data: '[]', format: 9, deployed: { web: {} } };
     const inputs = { ...inputsOf('Stack'), model: { services: {} } };
     const changes = (outputs: PropertyMap = {}): string[] =>
       Object.keys(find('Stack')?.diff({ id: 'web', inputs, outputs }, inputs, context).changes ?? {});

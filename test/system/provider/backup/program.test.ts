@@ -41,7 +41,7 @@ describe('a backup', () => {
     expect(root.log('pauses')).toEqual(['before', 'pause', 'unpause', 'after']);
     expect(root.log('reports').join('\n')).not.toMatch(/secret/);
     expect(root.snapshots().map(({ tags }) => tags)).toEqual([
-      ['home', 'volume:shop_database', 'live:shop_database.1', 'size:5', 'format:8'],
+      ['home', 'volume:shop_database', 'live:shop_database.1', 'size:5', 'format:9'],
     ]);
   });
 

@@ -55,7 +55,7 @@ describe('with startFirst, the order of', () => {
 describe('a preview', () => {
   type Version = [services: object, more?: object];
   function linesOf(before: Version, after: Version): string[] {
-    const old = { inputs: checked(...before), outputs: { name: 'shop', data: '[]', format: 8, deployed: { web: {} } } };
+    const old = { inputs: checked(...before), outputs: { name: 'shop', data: '[]', format: 9, deployed: { web: {} } } };
     return describeStack(checked(...after) as never, old as never, new Set());
   }
   const pausesOf = (web: object, more?: object): string[] =>
