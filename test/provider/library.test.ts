@@ -66,7 +66,8 @@ it('setup installs Pulumi for a project without an environment file', async () =
 it('the types accept the programs in the manual of the last release', async () => {
   cpSync(programOf(LAST_RELEASE, ''), path.join(installation.folder, 'released'), { recursive: true });
   // The other files of aws/ need the large package of AWS.
-  const files = ['readme.ts', 'parts.ts', 'hetzner.ts', 'aws/visit-counter.ts'].map((file) => `released/${file}`);
+  const programs = ['readme.ts', 'parts.ts', 'hetzner.ts', 'owner.ts', 'guest.ts', 'aws/visit-counter.ts'];
+  const files = programs.map((file) => `released/${file}`);
   const options = '--noEmit --strict --target es2020 --module nodenext --skipLibCheck'.split(' ');
   expect(await installation.run('npx', ['tsc', ...options, ...files])).toMatchObject({ status: 0, text: '' });
 });

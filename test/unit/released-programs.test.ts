@@ -10,7 +10,7 @@ const ROOT = path.join(__dirname, '../..');
 
 liveInHome({
   '.ssh/id_ed25519': PRIVATE_KEY,
-  'compose.yaml': "services: { web: { image: 'nginx:stable-alpine', ports: ['80:80'] } }",
+  'compose.yaml': "services: { web: { image: 'nginx:stable-alpine' } }",
   'shop/compose.yaml': "services: { web: { image: 'nginx:stable-alpine' } }",
   'app/Dockerfile': 'FROM alpine\n',
 });
@@ -32,9 +32,11 @@ afterEach(() => {
 });
 
 it.each([
-  ['readme.ts', 2, 'shop', ['web']],
+  ['readme.ts', 1, 'shop', ['web']],
   ['parts.ts', 2, 'web', ['web']],
   ['hetzner.ts', 3, 'web', ['web']],
+  ['guest.ts', 0, 'shop', ['web']],
+  ['owner.ts', 1, 'https', ['routes', 'tls-proxy']],
   ['aws/index.ts', 3, 'visits', ['db', 'prune', 'web']],
 ])('%s declares its nodes and services', async (file, nodes, stack, services) => {
   const ofAws = jest.requireActual<Record<string, string>>(programOf(LAST_RELEASE, 'aws/test-config.json'));

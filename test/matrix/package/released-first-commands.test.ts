@@ -1,9 +1,9 @@
-/** Swarms of simulated machines that released versions set up (test/released): the first run isn't an ordinary `up`. */
-import { FirstRun } from '../../support/released/first-run';
-import { readReleased, releasedEnvironments, type SimulatedEnvironment } from '../../support/released/fixtures';
+/** Swarms of simulated machines that versions before 0.6.0 set up (test/released): the first run isn't an ordinary `up`. */
+import { FIRST_RUNS, FirstRun } from '../../support/released/first-run';
+import { readReleased, type SimulatedEnvironment } from '../../support/released/fixtures';
 import { realChanges } from '../../support/released/project';
 
-describe.each(releasedEnvironments())('the state that %s wrote for its environment %s', (release, name) => {
+describe.each(FIRST_RUNS)('the state that %s wrote for its environment %s', (release, name) => {
   const worker = readReleased(release, name).config.nodes.find(({ role }) => role === 'worker')?.name;
   let run: FirstRun;
 

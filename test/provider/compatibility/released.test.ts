@@ -1,16 +1,15 @@
 /**
- * Swarms of simulated machines that released versions set up (test/released): this version takes them over.
+ * Swarms of simulated machines that versions before 0.6.0 set up (test/released): this version takes them over.
  * matrix/package/released-first-commands.test.ts begins with other commands than `up`.
  */
 import { type ApiService } from '../../../core/docker/types';
-import { mapValues } from '../../../core/records';
-import { FirstRun, REPLACED } from '../../support/released/first-run';
-import { readReleased, releasedEnvironments } from '../../support/released/fixtures';
-import { ReleasedMachines } from '../../support/released/machines';
+import { FIRST_RUNS, FirstRun, REPLACED } from '../../support/released/first-run';
+import { readReleased } from '../../support/released/fixtures';
+import { readInContainers, ReleasedMachines } from '../../support/released/machines';
 import { realChanges } from '../../support/released/project';
 import { PGDATA } from '../../support/simulation/data/scene';
 
-describe.each(releasedEnvironments())('the state that %s wrote for its environment %s', (release, name) => {
+describe.each(FIRST_RUNS)('the state that %s wrote for its environment %s', (release, name) => {
   let run: FirstRun;
 
   beforeEach(async () => {
@@ -48,10 +47,7 @@ describe.each(['guided', 'plain'])('the data of %s, as 0.5.0 has left it', (name
   // Simulated machines share no storage. matrix/data/defaults.test.ts has a real NFS volume.
   const { guided_gallery: _onNfs, ...written } = readReleased('14a0a8a3', name).containerFiles ?? {};
   const expectAllFiles = (): void => {
-    for (const [service, files] of Object.entries(written)) {
-      const container = run.machines.simulation.containerOf(service);
-      expect(mapValues(files, (_text, file) => container.read(file))).toEqual(files);
-    }
+    expect(readInContainers(run.machines.simulation, written)).toEqual(written);
   };
 
   beforeEach(async () => {

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { makeHome, removeHome } from '../environment-file';
-import { hostConversion, programOf, RELEASED } from './fixtures';
+import { BEFORE_0_6, hostConversion, programOf, RELEASED } from './fixtures';
 import { type Project, realChanges } from './project';
 import { environmentOf, HOME_FILES, projectWithStandIns, stateOf } from './registered';
 
@@ -39,7 +39,8 @@ export function testAliasesOf(releases: readonly string[]): void {
     const commands = state.deployment.resources.filter(({ urn }) => urn.includes('hosts:Host$command:remote:Command'));
     const conversion = hostConversion({ deployment: { resources: commands } });
     // An existing machine gets the firewall that is now the default.
-    const firewalls = kind === 'boards' ? [`create swarm:index:Host ${named ? 'home-' : ''}board1-members`] : [];
+    const getsFirewall = kind === 'boards' && BEFORE_0_6.includes(release);
+    const firewalls = getsFirewall ? [`create swarm:index:Host ${named ? 'home-' : ''}board1-members`] : [];
     expect(realChanges(result)).toEqual([...conversion, ...firewalls].sort());
     const others = state.deployment.resources.filter(({ type }) => !type.startsWith('pulumi:providers:'));
     expect(result.unchanged).toBeGreaterThanOrEqual(others.length - commands.length);

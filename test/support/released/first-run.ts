@@ -1,11 +1,13 @@
-/** What the first run of this version does to a swarm of simulated machines that a release has set up. */
+/** What the first run of this version does to a swarm of simulated machines that a release before 0.6.0 has set up. */
 import { writeFileSync } from 'node:fs';
 import { type ApiService, type ApiTask } from '../../../core/docker/types';
 import {
   BEFORE_0_2,
+  BEFORE_0_6,
   type EnvironmentConfig,
   hostConversion,
   readReleased,
+  releasedEnvironments,
   type SimulatedEnvironment,
   upgradeChanges,
 } from './fixtures';
@@ -28,6 +30,8 @@ export const REPLACED: Record<string, string[]> = {
 
 /** By environment: one for each record of data that is new, and two for each that is replaced. */
 const RECORD_CHANGES: Record<string, number> = { store: 1, ledger: 1, journal: 2 };
+
+export const FIRST_RUNS = releasedEnvironments().filter(([release]) => BEFORE_0_6.includes(release));
 
 export class FirstRun {
   readonly released: SimulatedEnvironment;

@@ -5,6 +5,7 @@ import * as path from 'node:path';
 import { type ParsedKey, utils } from 'ssh2';
 import { parse } from 'yaml';
 import { type ApiVolume } from '../../../core/docker/types';
+import { FORMAT } from '../../../core/old-formats/format';
 import { isRecord } from '../../../core/records';
 import { type KeyPair } from '../../unit/ssh/server';
 import { type ExportedState } from '../environment';
@@ -17,13 +18,16 @@ export const RELEASED = path.join(projectRoot, 'test/released');
 /** Commits of the released versions. */
 export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7,8}$/.test(name));
 
-export const LAST_RELEASE = '14a0a8a3';
+export const LAST_RELEASE = '383be510';
 
 /** The releases whose aliases are tested for each change. */
 export const OLDEST_AND_NEWEST = ['fda450f', LAST_RELEASE];
 
 /** The releases before version 0.2.0. */
 export const BEFORE_0_2 = ['fda450f', '1764206', '2900862'];
+
+/** The releases before version 0.6.0, which made the firewall a default and rebuilt the proxies. */
+export const BEFORE_0_6 = [...BEFORE_0_2, 'a5065711', '0f8d9b6f', 'eeedd1f2', '14a0a8a3'];
 
 /** The parts of `swarm:environment` that tests change. */
 export interface EnvironmentConfig {
@@ -46,6 +50,7 @@ export interface ReleasedEnvironment {
   state: ExportedState;
 }
 
+/** Contents of files, by service and path in its container. `shop_web.2` stands for one replica of `shop_web`. */
 export type ContainerFiles = Record<string, Record<string, string>>;
 
 /** An environment of simulated machines. */
@@ -55,11 +60,11 @@ export interface SimulatedEnvironment extends ReleasedEnvironment {
   servers?: Record<string, { port: number; hostKey: KeyPair }>;
   /** Volumes by name of the machine. Recorded since 0f8d9b6f. */
   volumes?: Record<string, ApiVolume[]>;
-  /** Contents of the files of volumes, by name of the machine and path. Recorded since eeedd1f2. */
+  /** Contents of files, by name of the machine and path. Those of volumes since eeedd1f2, and all since 383be510. */
   files?: Record<string, Record<string, string>>;
   /** What images declare, by their name. Recorded since eeedd1f2. */
   imageConfigs?: Record<string, ImageConfig>;
-  /** What the services have written, by service and path in its container. Recorded since 14a0a8a3. */
+  /** What the services have written. Recorded since 14a0a8a3. */
   containerFiles?: ContainerFiles;
   /** Path of the program that wrote the state. Default: the project's own. */
   program?: string;
@@ -88,6 +93,17 @@ export function readReleased(release: string, name: string): SimulatedEnvironmen
     containerFiles,
     program: program && programOf(release, program),
   };
+}
+
+/** Lists the environments that are guests of a simulated environment. */
+export function guestsOf(release: string, name: string): string[] {
+  const folder = path.join(RELEASED, release, name, 'guests');
+  return existsSync(folder) ? foldersIn(folder) : [];
+}
+
+export function readGuest(release: string, owner: string, guest: string): ReleasedEnvironment {
+  const folder = `${owner}/guests/${guest}`;
+  return decrypted(release, `${folder}/Pulumi.${guest}.yaml`, `${folder}/state.json`);
 }
 
 /** Returns the environment `dev` of five lab machines. */
@@ -141,13 +157,14 @@ export function hostConversion({ deployment }: ExportedState): string[] {
 }
 
 /**
- * Returns all changes of the first run on a released state. Each stack gets its pins and the record of its data, and
- * each backup its new program.
+ * Returns all changes of the first run on a released state. Each stack of an earlier format gets its pins and the record
+ * of its data, and each backup its new program.
  * Before 0.2.0, its hosts are converted too, and its swarm gets the owner's mark.
  */
 export function upgradeChanges(release: string, state: ExportedState): string[] {
-  const updates = state.deployment.resources
+  const updates = (state.deployment.resources as StoredResource[])
     .filter(({ type }) => type === 'swarm:index:Stack' || type === 'swarm:index:Backup')
+    .filter(({ outputs }) => outputs?.format !== FORMAT)
     .map(({ type, urn }) => `update ${type} ${urn.replace(/.*::/, '')}`)
     .sort();
   if (!BEFORE_0_2.includes(release)) return updates;

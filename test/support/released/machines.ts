@@ -1,5 +1,7 @@
 /** Puts simulated machines into the state in which a release left them, and opens its Pulumi state. */
+import { mapValues } from '../../../core/records';
 import { LOCK_NAME } from '../../../core/swarm/lock';
+import { type SimulatedContainer } from '../simulation/data/container';
 import { KeyFile } from '../simulation/environment';
 import { Lan } from '../simulation/lan';
 import { restore } from '../simulation/restore';
@@ -8,6 +10,7 @@ import {
   type ContainerFiles,
   type EnvironmentConfig,
   loginKeyOf,
+  type ReleasedEnvironment,
   scriptsRunOn,
   type SimulatedEnvironment,
 } from './fixtures';
@@ -17,9 +20,28 @@ import { Project } from './project';
 const CHANGE = /^(POST|DELETE) (?!\/configs\/)|^exec (set-up|end backups|daemon|install|force-new-cluster)$/;
 
 export function writeInContainers(simulation: Simulation, files: ContainerFiles): void {
-  for (const [service, texts] of Object.entries(files)) {
-    for (const [file, text] of Object.entries(texts)) simulation.containerOf(service).write(file, text);
+  for (const [name, texts] of Object.entries(files)) {
+    for (const [file, text] of Object.entries(texts)) containerNamed(simulation, name).write(file, text);
   }
+}
+
+/** Returns what the running containers have at the paths of these files, in the same form. */
+export function readInContainers(simulation: Simulation, files: ContainerFiles): object {
+  return mapValues(files, (texts, name) =>
+    mapValues(texts, (_text, file) => containerNamed(simulation, name).read(file)),
+  );
+}
+
+/** @param name of a service, or of a replica as in `shop_web.2` @throws RangeError if no such container runs */
+function containerNamed(simulation: Simulation, name: string): SimulatedContainer {
+  if (!name.includes('.')) return simulation.containerOf(name);
+  simulation.swarm.settle();
+  const tasks = simulation.machines.flatMap((machine) => machine.tasks);
+  const replica = tasks.find(
+    ({ service, place, endsAt }) => `${service.Spec.Name}.${place}` === name && endsAt === undefined,
+  );
+  if (!replica?.container) throw new RangeError(`${name} doesn't run`);
+  return replica.container;
 }
 
 export class ReleasedMachines {
@@ -41,8 +63,7 @@ export class ReleasedMachines {
 
   /** The environment with the ports and keys of these machines. */
   get config(): EnvironmentConfig {
-    const config = this.adapted(this.released.config);
-    return { ...config, ssh: { ...(config.ssh as object), privateKeyFile: this.key.path } };
+    return this.withLogin(this.adapted(this.released.config));
   }
 
   /** Starts the machines. @returns the release's state, with the ports and keys of these machines */
@@ -73,8 +94,21 @@ export class ReleasedMachines {
     await this.configure(this.config);
   }
 
+  /** Adds the state and the environment of a guest to the project. */
+  async openGuest(name: string, { config, secrets, state }: ReleasedEnvironment): Promise<Project> {
+    const guest = this.project.withStack(name);
+    await guest.open(this.adapted(state));
+    await guest.configure(this.withLogin(config), secrets);
+    return guest;
+  }
+
   async configure(config: EnvironmentConfig): Promise<void> {
     await this.project.configure(config, this.released.secrets);
+  }
+
+  /** Returns an environment with the key that logs in to these machines. */
+  withLogin(config: EnvironmentConfig): EnvironmentConfig {
+    return { ...config, ssh: { ...(config.ssh as object), privateKeyFile: this.key.path } };
   }
 
   async close(): Promise<void> {

@@ -21,12 +21,14 @@ export interface ProjectOptions {
   variables?: Record<string, string>;
   /** The clone. Default: this one. */
   root?: string;
+  /** The folder of an existing project. Default: a new project is created. */
+  folder?: string;
 }
 
 export interface Result {
   /** Everything that Pulumi printed. */
   text: string;
-  /** Sorted steps other than `same` and `refresh`, such as `delete swarm:index:Node n4`. */
+  /** Sorted steps other than `same`, `refresh` and `read`, such as `delete swarm:index:Node n4`. */
   changes: string[];
   /** Number of resources that stay as they are. */
   unchanged: number;
@@ -36,21 +38,20 @@ export interface Result {
 const NOT_LINKED = /^(\.|Pulumi\.|lab$|components$)/;
 
 export class Project {
-  readonly folder = fs.mkdtempSync(path.join(tmpdir(), 'released-'));
+  readonly folder: string;
 
   /** @param stack name of the Pulumi stack */
   constructor(
     public stack: string,
     private readonly options: ProjectOptions = {},
   ) {
-    const { root = projectRoot, program, isolated } = options;
-    for (const name of fs.readdirSync(root).filter((entry) => !NOT_LINKED.test(entry))) {
-      fs.symlinkSync(path.join(root, name), this.file(name));
-    }
-    const settings = parse(fs.readFileSync(path.join(root, 'Pulumi.yaml'), 'utf8')) as Record<string, unknown>;
-    if (program !== undefined) settings.main = this.build(program, root);
-    if (isolated?.standIns.length) settings.plugins = { providers: this.installStandIns(isolated.standIns) };
-    fs.writeFileSync(this.file('Pulumi.yaml'), stringify(settings));
+    this.folder = options.folder ?? fs.mkdtempSync(path.join(tmpdir(), 'released-'));
+    if (options.folder === undefined) this.fillFolder();
+  }
+
+  /** Returns this project with another Pulumi stack, which is in the same backend. */
+  withStack(stack: string): Project {
+    return new Project(stack, { ...this.options, folder: this.folder });
   }
 
   /** Creates the Pulumi stack. @param state with its secrets in plain text. Default: an empty one */
@@ -100,7 +101,8 @@ export class Project {
       if (!resourcePreEvent) return;
       const { op, type, urn } = resourcePreEvent.metadata;
       if (op === 'same') result.unchanged++;
-      else if (op !== 'refresh') result.changes.push(`${op} ${type} ${urn.split('::').slice(3).join('::')}`);
+      else if (op !== 'refresh' && op !== 'read')
+        result.changes.push(`${op} ${type} ${urn.split('::').slice(3).join('::')}`);
     };
     const args = [command, ...(command === 'preview' ? ['--diff'] : ['--yes', '--skip-preview']), '--color=never'];
     const wrapper = this.options.isolated && ['unshare', '--net', process.execPath, '--import', 'tsx', ISOLATED];
@@ -136,6 +138,17 @@ export class Project {
 
   remove(): void {
     fs.rmSync(this.folder, { recursive: true });
+  }
+
+  private fillFolder(): void {
+    const { root = projectRoot, program, isolated } = this.options;
+    for (const name of fs.readdirSync(root).filter((entry) => !NOT_LINKED.test(entry))) {
+      fs.symlinkSync(path.join(root, name), this.file(name));
+    }
+    const settings = parse(fs.readFileSync(path.join(root, 'Pulumi.yaml'), 'utf8')) as Record<string, unknown>;
+    if (program !== undefined) settings.main = this.build(program, root);
+    if (isolated?.standIns.length) settings.plugins = { providers: this.installStandIns(isolated.standIns) };
+    fs.writeFileSync(this.file('Pulumi.yaml'), stringify(settings));
   }
 
   private get place(): string[] {

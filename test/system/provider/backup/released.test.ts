@@ -1,9 +1,10 @@
 /** Repositories that the backup program of a released version has written (test/released), with real restic. */
+import { deriveKey } from '../../../../operations/backup/keys';
 import { restoreStep } from '../../../../operations/backup/program';
-import { restorationsOf, writersOf } from '../../../../operations/backup/snapshots';
+import { restorationsOf, type Snapshot, writersOf } from '../../../../operations/backup/snapshots';
 import { fetchVolume, placeVolume } from '../../../../operations/backup/volume';
 import { restoreMachine } from '../../../../provider/resources/backup/restore';
-import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
+import { BackupRoot, REPOSITORY_PASSWORD, VOLUME } from '../../../support/hosts/backup-root';
 import { operation } from '../../../support/provider/operation';
 import { backupArchiveOf } from '../../../support/released/fixtures';
 
@@ -15,6 +16,43 @@ beforeEach(() => {
 });
 afterEach(() => {
   root.remove();
+});
+
+describe('the backups that 383be510 made of campus', () => {
+  const declared = { name: 'n1', environment: 'e2e-campus', volumes: {}, folders: { '/var/lib/letters': {} } };
+
+  beforeEach(() => {
+    root.shell(
+      `cd /var/lib; rm -r repository ${VOLUME}; tar --extract --file=${backupArchiveOf('383be510', 'campus')}`,
+    );
+  });
+
+  it('open with the key that nodes get today, and offer no rejected snapshot', async () => {
+    root.setUp({ ...declared, password: await deriveKey(REPOSITORY_PASSWORD, 'nodes') });
+    const stored = JSON.parse(
+      root.shell('swarm-backup restic snapshots --json --tag volume:campus_data'),
+    ) as Snapshot[];
+    const snapshots = root.snapshots();
+    const [complete, rejected] = stored.map(({ id }) => snapshots.some((snapshot) => snapshot.id === id));
+    expect({ complete, rejected }).toEqual({ complete: true, rejected: false });
+  });
+
+  it('restore a new machine with the data of the owner and of the lasting guest, but none of the temporary guest', async () => {
+    root.setUp(declared);
+    const ssh = { ...root.ssh, machine: 'n1' };
+    const machines = new Set(['n1', 'n2', 'n3']);
+    const context = operation('swarm:index:Backup');
+    const { backups } = await restoreMachine(ssh, root.settings(declared), { id: 'today' }, machines, context);
+    const files = root.shell("cd /var/lib; grep --recursive '' letters docker/volumes/*/_data | sort");
+    expect(files.split('\n')).toEqual([
+      'docker/volumes/blog_posts/_data/table:posts',
+      'docker/volumes/campus_data/_data/table:rows',
+      'docker/volumes/campus_folder-vault-data/_data/vault:passwords',
+      'docker/volumes/campus_queues/_data/mnesia/rabbit@broker/queue:messages',
+      'letters/first:letter',
+    ]);
+    expect(backups.find(({ name }) => name === 'campus_data')?.writers).toEqual({ campus_database: 'postgres:17' });
+  });
 });
 
 it.each([

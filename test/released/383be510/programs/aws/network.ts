@@ -3,7 +3,6 @@ import * as pulumi from '@pulumi/pulumi';
 
 export const region = new pulumi.Config('aws').require('region');
 
-// Docker's overlay networks begin at 10.0.0.0.
 export const vpc = new aws.ec2.Vpc('main', { cidrBlock: '10.200.0.0/16', enableDnsHostnames: true });
 
 const gateway = new aws.ec2.InternetGateway('main', { vpcId: vpc.id });

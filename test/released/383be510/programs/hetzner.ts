@@ -13,8 +13,6 @@ const nodes = Object.entries(roles).map(([name, role]) => {
 export const { endpoints, dockerHost } = new Environment('shop', {
   machines: { kind: 'existing' },
   ssh: { privateKey: config.requireSecret('privateKey') },
-  hosts: { firewall: { publishedPorts: 'closed', allow: [{ port: 80 }] } },
-  cluster: { encryptNetworks: true },
   nodes,
   stacks: { web: { compose: 'compose.yaml', variables: { SERVER_NAME: nodes[0].host } } },
 });

@@ -55,7 +55,7 @@ export class VisitCounter extends pulumi.ComponentResource {
           },
         },
         https: { ...args.https, sites: { [args.domain]: 'visits_web:8080' } },
-        backup: { ...args.backup, volumes: { visits_data: {} } },
+        backup: args.backup,
       },
       { parent: this },
     );
