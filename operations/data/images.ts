@@ -7,9 +7,9 @@ import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { type Cause } from '../../core/swarm/cause';
-import { dataOf, homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
+import { dataOf, homesOf, type Inventory, workloadOf } from '../../core/swarm/data/inventory';
 import { imageWithFixedDigest } from '../../core/swarm/data/risks';
-import { loadIn, rankNodes, replicasOf } from '../../core/swarm/data/volumes/choose-nodes';
+import { loadIn, rankNodes } from '../../core/swarm/data/volumes/choose-nodes';
 import { ownConstraints } from '../../core/swarm/data/volumes/marks';
 import { folderMounts } from '../../core/swarm/data/volumes/owners';
 import { isReady } from '../../core/swarm/nodes';
@@ -24,8 +24,7 @@ import { type NodeReader } from './reader';
 
 /**
  * Adds the image of `spec` to `reader.images`. If the nodes that are likely to run the service lack it, pulls it on one
- * of them. Skips a service with several replicas and no data: none of its `VOLUME`s is kept, so it is enough to read
- * its image after its tasks have started.
+ * of them.
  * @returns why the pull has failed, but only for a service that has data and changes its image
  */
 export async function readNextImage(
@@ -46,8 +45,6 @@ export async function readNextImage(
   }
   const hasData = dataOf(spec.Name, inventory).length > 0;
   const runningImage = running ? imageOf(running.Spec) : '';
-  const hasMounts = mountedData({ spec }, inventory.record.policies).length > 0;
-  if (!hasData && !hasMounts && replicasOf(spec) > 1) return undefined;
 
   const nodes = homes.length > 0 ? homes : likelyNodes(spec, swarm);
   // An image without a digest is looked for on all these nodes, as it may have been built by hand on any of them.

@@ -23,6 +23,7 @@ import { isSamePlace, mountAbove, type Place, placeIn } from '../../core/swarm/d
 import { type DataRecord } from '../../core/swarm/data/record';
 import { nodeStorageOf } from '../../core/swarm/data/volumes/local';
 import { ownConstraints } from '../../core/swarm/data/volumes/marks';
+import { replicaNumbers } from '../../core/swarm/data/volumes/replicas';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { imageOf, stackOf } from '../../core/swarm/specs';
@@ -109,7 +110,9 @@ function placesOf(versions: readonly [ServiceSpec, ...ServiceSpec[]], inventory:
       return (mount && placeIn(mount, path)) ?? [];
     }),
   );
-  return [...entries, ...mounted, ...unnamed.map((path) => rescuePlace(versions[0], path))];
+  const replicas = [...new Set(versions.flatMap(replicaNumbers))];
+  const rescued = unnamed.flatMap((path) => replicas.map((replica) => rescuePlace(versions[0], path, replica)));
+  return [...entries, ...mounted, ...rescued];
 }
 
 /**

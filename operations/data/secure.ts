@@ -3,13 +3,14 @@ import { type ApiMount, type ApiNode, type ApiService, type ServiceSpec } from '
 import { withFix } from '../../core/errors';
 import { type Carry } from '../../core/swarm/data/carry';
 import { placeText } from '../../core/swarm/data/describe';
-import { ownMount, placeOfMount } from '../../core/swarm/data/image-volumes';
+import { placeOfMount } from '../../core/swarm/data/image-volumes';
 import { type Inventory, rescuePlace } from '../../core/swarm/data/inventory';
 import { boundFolder, canTakeFiles, contentOf, type Disk, mountAbove, type Place } from '../../core/swarm/data/places';
 import { planSecuring } from '../../core/swarm/data/secure';
 import { useCopyCommand } from '../../core/swarm/data/volumes/advice';
 import { keptMounts, withoutKeptMounts } from '../../core/swarm/data/volumes/kept-mounts';
 import { nodesText } from '../../core/swarm/data/volumes/location';
+import { mountOfReplica } from '../../core/swarm/data/volumes/replicas';
 import { imageOf } from '../../core/swarm/specs';
 import { type ConnectedMachine } from '../access/access';
 import { type Logins } from '../access/registry-logins';
@@ -17,10 +18,11 @@ import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
 import { pullImage } from '../images/supply';
 import { stopForUpdate } from '../services/stop-for-update';
+import { finishCopy, startCopy } from './copy';
 import { inspectPaths, runOnFiles } from './files';
 import { type DataAccess, type NodeReader } from './reader';
 import { pin } from './temporary-pins';
-import { createVolume, removeEmptied } from './unnamed';
+import { createVolume, removeEmptied, rescueMount } from './unnamed';
 
 /**
  * The data guard calls this after `rescueUnnamed` (./unnamed.ts) has moved the files of each unnamed volume to a named
@@ -37,13 +39,14 @@ export async function secureService(
   const { Spec } = service;
   await stopForUpdate(onManager, service, context, { purpose: 'to move its files out of an unnamed volume' });
   for (const carry of carries) {
-    await moveIntoPlace(Spec, carry, await reader.connect(carry.node), context).catch((error: unknown) => {
+    const move = carry.home === carry.node ? moveIntoPlace : copyToHome;
+    await move(Spec, carry, reader, context).catch((error: unknown) => {
       context.warn(`${Spec.Name} stays stopped, with all its files, until you run this again`);
       throw error;
     });
   }
   const securing = planSecuring(service, carries, inventory);
-  const added = new Map(carries.map(({ mount }) => [mount.Target, mount]));
+  const added = new Map(carries.map(({ mount }) => [mount.Target, mountOfReplica(mount)]));
   // Warns if the new mount is the rescue volume, and nodes outside the pin have files in their copies of it.
   for (const { Target, Source } of added.values()) {
     const saved = rescuePlace(Spec, Target);
@@ -60,14 +63,11 @@ export async function secureService(
 }
 
 /** Moves the files from the rescue volume to the carry's place, unless that volume is the place itself. */
-async function moveIntoPlace(
-  spec: ServiceSpec,
-  { mount, place }: Carry,
-  machine: ConnectedMachine,
-  context: StepContext,
-): Promise<void> {
+async function moveIntoPlace(spec: ServiceSpec, carry: Carry, reader: NodeReader, context: StepContext): Promise<void> {
   const { signal } = context;
-  const { Name, Mountpoint } = await createVolume(machine, ownMount(spec, mount.Target), signal);
+  const { node, mount, place } = carry;
+  const machine = await reader.connect(node);
+  const { Name, Mountpoint } = await createVolume(machine, rescueMount(spec, carry), signal);
   if (place.source !== Name) {
     const isEmpty =
       (await inspectPaths(machine.ssh, new Map([[Mountpoint, '']]), signal)).get(Mountpoint)?.content === 'empty';
@@ -83,6 +83,27 @@ async function moveIntoPlace(
     await removeEmptied(machine, Name, signal);
   }
   context.info(`moved the files of ${spec.Name} at ${mount.Target} to ${placeText(place)} on ${machine.name}`);
+}
+
+/** Copies a replica's rescue volume to the node of the other replicas. The original stays, as after a move. */
+async function copyToHome(spec: ServiceSpec, carry: Carry, reader: NodeReader, context: StepContext): Promise<void> {
+  const { signal } = context;
+  const [sender, receiver] = await Promise.all([reader.connect(carry.node), reader.connect(carry.home)]);
+  const mount = rescueMount(spec, carry);
+  const from = { ssh: sender.ssh, path: (await createVolume(sender, mount, signal)).Mountpoint };
+  // Beside the volumes, so that putting the complete copy in place is a rename.
+  const to = {
+    ssh: receiver.ssh,
+    path: `${(await receiver.api.info({ signal })).DockerRootDir}/carrying-${spec.Name}`,
+  };
+  await runOnFiles(to.ssh, 'prepare', [to.path], signal);
+  await startCopy(from, to, context);
+  await finishCopy(from, to, context);
+  const { Mountpoint } = await createVolume(receiver, mount, signal);
+  const kept = await runOnFiles(to.ssh, 'place', [to.path, Mountpoint], signal);
+  const place = `${placeText(carry.place)} on ${receiver.name}`;
+  if (kept) context.info(`the previous content of ${place} is kept in ${kept}`);
+  context.info(`copied the files of ${spec.Name} at ${mount.Target} to ${place}; the old copy stays on ${sender.name}`);
 }
 
 /** Returns the node's folder for a place, without its subfolder. Creates the volume if it is missing. */

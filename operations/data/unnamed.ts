@@ -10,13 +10,14 @@ import {
   type ApiNode,
   type ApiService,
   type ApiVolume,
+  type ServiceSpec,
 } from '../../core/docker/types';
 import { type Carry } from '../../core/swarm/data/carry';
 import { ownMount, useOf } from '../../core/swarm/data/image-volumes';
 import { type Inventory, rescuePlace, unnamedOf, workloadOf } from '../../core/swarm/data/inventory';
 import { contentOf, copiesOf, mayHaveFiles } from '../../core/swarm/data/places';
-import { ANCHOR_LABEL, isUnnamed, isUp, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
-import { mounts } from '../../core/swarm/data/volumes/local';
+import { ANCHOR_LABEL, isUnnamed, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
+import { nameOf } from '../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type ConnectedMachine } from '../access/access';
 import { ignoreNotFound } from '../access/services';
@@ -57,11 +58,9 @@ export interface Rescue {
 }
 
 /**
- * Rescues the files that a service has written to unnamed volumes on a node. For each path, one unnamed volume's files
- * move into a named volume: those that a carry names, or else those of the running task, provided that no service of
- * the stack mounts the named volume. The files of all other tasks are kept in folders beside the named volume. Running
- * tasks go on writing to the moved folders.
- * @returns the rescues that have no carry, which {@link undoRescue} can take back
+ * Rescues the files that a service has written to unnamed volumes on a node. The files of each carry move into a named
+ * volume. The files of all other tasks are kept in folders beside the named volume. Running tasks go on writing to the
+ * moved folders.
  */
 export async function rescueUnnamed(
   { service, carries }: { service: ApiService; carries: readonly Carry[] },
@@ -70,42 +69,40 @@ export async function rescueUnnamed(
   reader: NodeReader,
   context: StepContext,
 ): Promise<Rescue[]> {
-  const rescues: Rescue[] = [];
   const { Spec } = service;
   const { signal } = context;
   const disk = inventory.disks.get(node.ID);
-  const matters = (path: string): boolean =>
-    useOf(workloadOf(Spec, inventory), path, inventory.record.policies) !== 'disposable';
-  const written = unnamedOf(service, node, inventory).filter(
-    (one) => matters(one.path) && contentOf(one, disk) === 'files',
-  );
   const carried = carries.filter((carry) => carry.node.ID === node.ID);
-  for (const path of new Set([...carried.map(({ mount }) => mount.Target), ...written.map((one) => one.path)])) {
+  const tell = (path: string, folder: string): void => {
+    if (folder) context.info(`earlier files of ${Spec.Name} at ${path} are kept in ${folder} on ${nameOf(node)}`);
+  };
+  for (const volume of unnamedOf(service, node, inventory)) {
+    const { path, folder, source } = volume;
+    const isDisposable = useOf(workloadOf(Spec, inventory), path, inventory.record.policies) === 'disposable';
+    if (isDisposable || contentOf(volume, disk) !== 'files' || carried.some((one) => one.source === source)) continue;
     const machine = await reader.connect(node);
-    const place = rescuePlace(Spec, path);
-    const to = await createVolume(machine, ownMount(Spec, path), signal);
-    const writtenAtPath = written.filter((one) => one.path === path);
-    const carry = carried.find(({ mount }) => mount.Target === path);
-    const isInUse = inventory.services.some((other) => mounts(other.Spec, place.source));
-    const ofRunningTask = isInUse ? undefined : writtenAtPath.find(({ container }) => isUp(container));
-    // The unnamed volume whose files move into the named volume; '' if there is none.
-    const source = (carry ?? ofRunningTask)?.source ?? '';
-    const tell = (folder: string): void => {
-      if (folder) context.info(`earlier files of ${Spec.Name} at ${path} are kept in ${folder} on ${machine.name}`);
-    };
-    for (const { folder } of writtenAtPath.filter((one) => one.source !== source))
-      tell(await runOnFiles(machine.ssh, 'set_aside', [folder, to.Mountpoint], signal));
+    const beside = await createVolume(machine, ownMount(Spec, path), signal);
+    tell(path, await runOnFiles(machine.ssh, 'set_aside', [folder, beside.Mountpoint], signal));
+  }
+  for (const carry of carried) {
+    const { source, mount, place } = carry;
     const [current] = copiesOf(source, disk);
     if (!current) continue;
     // An interrupted run has moved the files already, and has left an empty folder in the unnamed volume.
-    const isMovedAlready = !mayHaveFiles({ kind: 'unnamed', source }, disk) && mayHaveFiles(place, disk);
+    const isMovedAlready =
+      !mayHaveFiles({ kind: 'unnamed', source }, disk) &&
+      mayHaveFiles(rescuePlace(Spec, mount.Target, place.replica), disk);
     if (isMovedAlready) continue;
-    const kept = await runOnFiles(machine.ssh, 'take', [current.Mountpoint, to.Mountpoint, ''], signal);
-    tell(kept);
-    const from = writtenAtPath.find((one) => one.source === source);
-    if (from && !carry) rescues.push({ node, from, to, kept });
+    const machine = await reader.connect(node);
+    const to = await createVolume(machine, rescueMount(Spec, carry), signal);
+    tell(mount.Target, await runOnFiles(machine.ssh, 'take', [current.Mountpoint, to.Mountpoint, ''], signal));
   }
-  return rescues;
+  return [];
+}
+
+/** Returns a mount of the named volume to which the files of a carry move first. */
+export function rescueMount(spec: ServiceSpec, { mount: { Target }, place }: Carry): ApiMount {
+  return { ...ownMount(spec, Target), Source: rescuePlace(spec, Target, place.replica).source };
 }
 
 /**

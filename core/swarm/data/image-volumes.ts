@@ -14,14 +14,25 @@ import type { ApiImage, ApiMount, ApiNode, ServiceSpec } from '../../docker/type
 import { ownValue } from '../../records';
 import { isStaleJoin } from '../nodes';
 import { isAnyJob, isGlobal } from '../services/mode';
-import { withoutUpdateStop } from '../services/stop-for-update';
 import { commandOf } from '../services/tasks';
 import { imageOf, stackOf } from '../specs';
 import { isDatabaseFolder, isOfSystem, isScratch, isWithin, runsClient, savesNothing } from './paths';
-import { type Disks, isSamePlace, isTemplate, mountAbove, nameOfPlace, type Place, placeIn, rootsOf } from './places';
-import { replicasOf } from './volumes/choose-nodes';
+import {
+  type Disks,
+  isSamePlace,
+  isTemplate,
+  mountAbove,
+  nameOfPlace,
+  type Place,
+  placeIn,
+  placeOfReplica,
+  rootsOf,
+} from './places';
+import { mostReplicasPerNode } from './volumes/choose-nodes';
 import { keptMounts, withKeptMounts, withoutKeptMounts } from './volumes/kept-mounts';
 import { mountsIn, policyOf, type VolumePolicies } from './volumes/local';
+import { withoutReplicaLimit } from './volumes/marks';
+import { forEachReplica, isForEachReplica, replicaNumbers } from './volumes/replicas';
 
 export interface ImageFacts {
   /** The paths of its `VOLUME`s. */
@@ -77,6 +88,15 @@ export function placeAt(workload: Workload, path: string): Place | undefined {
   return mount && unnamedAbove(workload, path) === undefined ? placeOfMount(workload.spec, mount, path) : undefined;
 }
 
+/** Lists where the replicas have the files at a path: in one place, or each in its own. */
+export function placesAt(workload: Workload, path: string): Place[] {
+  const { spec } = workload;
+  const place = placeAt(workload, path);
+  if (!place) return [];
+  if (!isForEachReplica(mountAbove(spec, path))) return [place];
+  return replicaNumbers(spec).map((replica) => placeOfReplica(place, replica));
+}
+
 /** Lists the paths at which the image says that its program keeps data. */
 export function dataPaths(workload: Workload): string[] {
   const folder = postgresFolder(workload);
@@ -110,13 +130,12 @@ export function mountsKey(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: stri
 
 /**
  * What an unnamed volume is used for.
- * - `data`: it gets a kept mount. That is the rule for a service with one replica, and for a global service.
+ * - `data`: it gets a kept mount.
  * - `disposable`: each task starts with the files of the image.
- * - `unclear`: several replicas would share the files, so the user has to decide once there are files (undecided.ts).
  * - `unused`: it is a database's folder, but the service's settings suggest that nothing is stored there. This only
  *   applies while the volume has no files.
  */
-export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
+export type VolumeUse = 'data' | 'disposable' | 'unused';
 
 /** Decides what an unnamed volume is used for. @param path one of {@link unnamedPaths} */
 export function useOf(workload: Workload, path: string, policies: VolumePolicies = {}): VolumeUse {
@@ -129,11 +148,19 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
   // With `wp-content` mounted, WordPress has a site's own files there. Its `VOLUME` then only has the code, which it
   // copies from the image at each start.
   if (mountsIn(spec).some(({ Target }) => Target === `${path}/wp-content`)) return 'disposable';
-  const isDatabase = isDatabaseAt(workload, path);
-  if (isDatabase && seemsUnused(workload, path) && !workload.hasUnnamedFilesAt?.(path)) return 'unused';
-  if ((withoutUpdateStop(spec).Mode.Replicated?.Replicas ?? 1) === 1) return 'data';
-  // Several replicas that share the mount above expect to share this subfolder too. Database servers can't share files.
-  return above && !isDatabase ? 'data' : 'unclear';
+  const isUnused = isDatabaseAt(workload, path) && seemsUnused(workload, path) && !workload.hasUnnamedFilesAt?.(path);
+  return isUnused ? 'unused' : 'data';
+}
+
+/**
+ * True if the replicas of a service need volumes of different names for a `VOLUME`, as each container has its own under
+ * docker compose. With one task on each node, one name is enough, and the files stay with the node.
+ */
+export function needsVolumePerReplica(workload: Workload, path: string): boolean {
+  const { spec } = workload;
+  if (replicaNumbers(spec).length === 1 || mostReplicasPerNode(withoutReplicaLimit(spec)) === 1) return false;
+  // Replicas that share the mount above expect to share this subfolder too. Database servers can't share files.
+  return !placeAbove(spec, path) || isDatabaseAt(workload, path);
 }
 
 /** True if the settings of a service suggest that it writes nothing to the data folder of its image. */
@@ -202,9 +229,8 @@ export function keepImageVolumes(
 
 /**
  * Returns what a kept mount becomes in the next version of its service; undefined if that version doesn't get it. The
- * mount is dropped if the compose file mounts something at its path, if the path becomes disposable, or if the service
- * gets more replicas and the path's use isn't `data` for them. Otherwise it normally lasts as long as the image has the
- * `VOLUME`.
+ * mount is dropped if the compose file mounts something at its path, or if the path becomes disposable. Otherwise it
+ * normally lasts as long as the image has the `VOLUME`.
  */
 function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around: MountContext): ApiMount | undefined {
   const { spec, image } = next;
@@ -212,10 +238,7 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   const isUnnamed = unnamedPaths(next).includes(path);
   const isMountedByComposeFile = !isUnnamed && mountAbove(spec, path)?.Target === path;
   if (isMountedByComposeFile) return undefined;
-  const use = useOf(next, path, around.policies);
-  if (use === 'disposable') return undefined;
-  const getsMoreReplicas = replicasOf(spec) > replicasOf(withoutUpdateStop(before));
-  if (getsMoreReplicas && use !== 'data') return undefined;
+  if (useOf(next, path, around.policies) === 'disposable') return undefined;
   // An image that wasn't read may still have the VOLUME.
   const mayBeUnnamed = isUnnamed || !image;
   const above = placeAbove(before, path);
@@ -223,10 +246,12 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   // no VOLUME there, the declared mount covers the path by itself.
   const isSubfolder = above?.subpath && isSamePlace(above, placeIn(mount));
   if (isSubfolder) return mayBeUnnamed ? mountWithin(spec, path) : undefined;
-  if (mayBeUnnamed) return mount;
   // The mount also stays for a new version of the same image that has no VOLUME at all: Redis 8 still writes to /data.
   const isSameProgram = repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
-  return isSameProgram && image.volumes.length === 0 ? mount : undefined;
+  if (!mayBeUnnamed && !(isSameProgram && image.volumes.length === 0)) return undefined;
+  // A kept volume follows the number of replicas. A volume of `mounts`, which a rollback keeps too, stays shared.
+  const wasKept = keptMounts(before).some(({ Target }) => Target === path);
+  return wasKept && placeIn(mount)?.source === ownVolume(spec, path) ? separateMount(next, path) : mount;
 }
 
 /**
@@ -236,10 +261,10 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
  */
 function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: MountContext): ApiMount {
   const above = placeAbove(spec, path);
-  const separateVolume = ownMount(spec, path);
+  const separateVolume = separateMount({ spec, image }, path);
   // A global service can't use a subfolder, as a node that joins later wouldn't have it.
   if (isGlobal(spec.Mode)) return separateVolume;
-  if (!above) return separateVolume;
+  if (!above || isForEachReplica(separateVolume)) return separateVolume;
   // The subfolder has to be created on the node's disk before the task starts, which these mounts don't allow.
   if (above.isRemote || isTemplate(above)) return separateVolume;
   if ([...disks.values()].some((disk) => !rootsOf(above, disk))) return separateVolume;
@@ -255,6 +280,11 @@ function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, s
     !isStaleJoin(node) && !supportsSubpath(node.Description.Engine.EngineVersion);
   if (above.kind === 'volume' && nodes.some(lacksSubpath)) return separateVolume;
   return mountWithin(spec, path) ?? separateVolume;
+}
+
+function separateMount(workload: Workload, path: string): ApiMount {
+  const mount = ownMount(workload.spec, path);
+  return needsVolumePerReplica(workload, path) ? forEachReplica(mount) : mount;
 }
 
 /** Returns the mount of the named volume that stands for one `VOLUME` of one service. */

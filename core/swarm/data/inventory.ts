@@ -10,19 +10,30 @@ import {
   dataPaths,
   type ImageFacts,
   isDatabaseAt,
+  needsVolumePerReplica,
   ownVolume,
-  placeAt,
+  placesAt,
   unnamedPaths,
   useOf,
   type Workload,
 } from './image-volumes';
 import { isOfSystem } from './paths';
-import { contentOf, type Disk, type Disks, isSamePlace, mayHaveFiles, mountAbove, type Place } from './places';
+import {
+  contentOf,
+  type Disk,
+  type Disks,
+  isSamePlace,
+  mayHaveFiles,
+  mountAbove,
+  type Place,
+  placeOfReplica,
+} from './places';
 import type { DataEntry, DataRecord } from './record';
-import { unnamedOn, type UnnamedVolume } from './unnamed';
+import { newestFirst, unnamedOn, type UnnamedVolume } from './unnamed';
 import { mountsIn, policyOf, type VolumePolicies } from './volumes/local';
 import { nodesWithDataOf } from './volumes/location';
 import { pinOf } from './volumes/marks';
+import { replicaNumbers } from './volumes/replicas';
 
 /** A stack as it runs, with what was read from its nodes. */
 export interface Inventory extends SwarmSnapshot {
@@ -79,12 +90,14 @@ export function mountedData(
   const targets = mountsIn(spec).map(({ Target }) => normalPath(Target));
   const entries: DataEntry[] = [];
   for (const path of new Set([...ofImage, ...targets])) {
-    const place = placeAt(workload, path);
-    if (!place || mountAbove(spec, path)?.ReadOnly || isDisposable(place, policies)) continue;
-    // System folders and the folders of a global service are no data of the stack. They belong to the node, like the
-    // Docker socket or the working folder of an agent.
-    if (place.kind === 'folder' && (isOfSystem(place.source) || isGlobal(spec.Mode))) continue;
-    entries.push({ ...place, ...entryFor(spec, path, nodes), isOfImage: ofImage.includes(path) || undefined });
+    if (mountAbove(spec, path)?.ReadOnly) continue;
+    for (const place of placesAt(workload, path)) {
+      if (isDisposable(place, policies)) continue;
+      // System folders and the folders of a global service are no data of the stack. They belong to the node, like the
+      // Docker socket or the working folder of an agent.
+      if (place.kind === 'folder' && (isOfSystem(place.source) || isGlobal(spec.Mode))) continue;
+      entries.push({ ...place, ...entryFor(spec, path, nodes), isOfImage: ofImage.includes(path) || undefined });
+    }
   }
   return entries;
 }
@@ -104,8 +117,8 @@ export function unnamedOf({ Spec }: ApiService, node: ApiNode, { disks, tasks }:
 }
 
 /** Returns the named volume to which the files of a path are moved first when they leave their unnamed volume. */
-export function rescuePlace(spec: ServiceSpec, path: string): Place {
-  return { kind: 'volume', source: ownVolume(spec, path) };
+export function rescuePlace(spec: ServiceSpec, path: string, replica?: number): Place {
+  return placeOfReplica({ kind: 'volume', source: ownVolume(spec, path) }, replica);
 }
 
 /**
@@ -122,23 +135,58 @@ export function unnamedData(service: ApiService, inventory: Inventory): DataEntr
   const paths = unnamedPaths(workload).filter((path) => useOf(workload, path, inventory.record.policies) === 'data');
   return paths.flatMap((path) => {
     const intact = recorded.filter((entry) => entry.path === path && mayStillHaveFiles(entry));
+    if (needsVolumePerReplica(workload, path)) {
+      const isRecorded = ({ replica }: DataEntry): boolean => intact.some((entry) => entry.replica === replica);
+      return [...intact, ...entriesOfReplicas(service, path, inventory).filter((entry) => !isRecorded(entry))];
+    }
     if (intact.length > 0) return intact;
     return homesOf(service, inventory)
-      .map((node) => newestUnnamedEntry(service, path, node, inventory))
+      .map((node) => {
+        const newest = unnamedOf(service, node, inventory).find((one) => one.path === path);
+        return unnamedEntry(service, path, { node, volume: newest }, inventory);
+      })
       .filter((entry) => entry !== undefined);
   });
 }
 
-/** Returns the entry for the newest unnamed volume at a path; undefined if the node is known to have no data there. */
-function newestUnnamedEntry(
-  service: ApiService,
+/** An unnamed volume on a node. */
+interface Found {
+  node: ApiNode;
+  volume: UnnamedVolume;
+}
+
+/** Lists a service's unnamed volumes at a path on all its homes, the newest first. */
+export function unnamedAt(service: ApiService, path: string, inventory: Inventory): Found[] {
+  return homesOf(service, inventory)
+    .flatMap((node) => unnamedOf(service, node, inventory).map((volume) => ({ node, volume })))
+    .filter(({ volume }) => volume.path === path)
+    .sort((one, other) => newestFirst(one.volume.container, other.volume.container));
+}
+
+/** Lists the entries for each replica's newest unnamed volume at a path, and for the homes that couldn't be read. */
+function entriesOfReplicas(service: ApiService, path: string, inventory: Inventory): DataEntry[] {
+  const replicas = replicaNumbers(service.Spec);
+  const bySlot = Map.groupBy(unnamedAt(service, path, inventory), ({ volume }) => volume.slot);
+  // Scaling down may have left the slots 1 and 3. After the stop for the carry, swarm starts the slots 1 and 2.
+  const spareSlots = [...bySlot.keys()].filter((slot) => !replicas.includes(slot));
+  const entries: DataEntry[] = [];
+  for (const replica of replicas) {
+    const [newest] = bySlot.get(replica) ?? bySlot.get(spareSlots.shift() ?? replica) ?? [];
+    const entry = newest && unnamedEntry(service, path, newest, inventory);
+    if (entry) entries.push({ ...entry, replica });
+  }
+  const unread = homesOf(service, inventory).filter(({ ID }) => !inventory.disks.has(ID));
+  return [...entries, ...unread.flatMap((node) => unnamedEntry(service, path, { node }, inventory) ?? [])];
+}
+
+/** Returns the entry for an unnamed volume at a path; undefined if the node is known to have no data there. */
+function unnamedEntry(
+  { Spec }: ApiService,
   path: string,
-  node: ApiNode,
+  { node, volume }: { node: ApiNode; volume?: UnnamedVolume },
   inventory: Inventory,
 ): DataEntry | undefined {
-  const { Spec } = service;
   const disk = inventory.disks.get(node.ID);
-  const volume = unnamedOf(service, node, inventory).find((one) => one.path === path);
   // A node without such a volume has no data, unless the service is stopped for an update: that stop may have deleted
   // the container after its files were moved to the `rescuePlace`.
   if (!volume && disk && !isStoppedForUpdate(Spec)) return undefined;
@@ -180,7 +228,7 @@ export function dataOf(name: string, inventory: Inventory): DataEntry[] {
 
 /** True if a workload has the entry's volume or folder at the entry's path. */
 export function isStillMounted(entry: DataEntry, workload: Workload): boolean {
-  return isSamePlace(entry, placeAt(workload, entry.path));
+  return placesAt(workload, entry.path).some((place) => isSamePlace(entry, place));
 }
 
 /** Returns the nodes that have files of an entry, or can't be asked. Any node counts if the entry's nodes are gone. */

@@ -22,11 +22,12 @@ import {
 } from './inventory';
 import { missingData, type MissingData } from './missing';
 import { areNested, isScratch, isWithin } from './paths';
-import { isSamePlace, mayHaveFiles, nameOfPlace, type Place } from './places';
+import { isSamePlace, mayHaveFiles, nameOfPlace, type Place, placeOfReplica } from './places';
 import type { DataEntry } from './record';
-import { isFolder, mountsIn } from './volumes/local';
+import { isFolder } from './volumes/local';
 import { dataVolumes, liveNodes } from './volumes/location';
 import { ownConstraints } from './volumes/marks';
+import { mountsOfReplicas } from './volumes/replicas';
 
 /** Data that stays where it is, while the next task looks elsewhere. */
 export interface LeftData {
@@ -102,7 +103,7 @@ function containsDataPath(entry: DataEntry, entries: readonly DataEntry[], next:
 }
 
 function mountsSource(spec: ServiceSpec, { source }: DataEntry): boolean {
-  return mountsIn(spec).some(({ Source }) => Source === source);
+  return mountsOfReplicas(spec).some(({ Source }) => Source === source);
 }
 
 /** Lists the recorded data that the next task would look for, and that is gone from the disks. */
@@ -203,8 +204,10 @@ function newDataPaths({ next, running, entry, entries, inventory }: Comparison):
 function findsDataAt(path: string, { next, entry, files, inventory }: Comparison): boolean {
   const place = placeAt(next, path);
   if (!place) return false;
-  // The same files at a path above or below are in the wrong folder for the program.
-  if (isSamePlace(files, place)) return path === entry.path || !areNested(path, entry.path);
+  // The same files at a path above or below are in the wrong folder for the program. A replica's files count as found
+  // after a scale-down too: they wait in their volume until the replica returns.
+  if (isSamePlace(files, placeOfReplica(place, files.replica)))
+    return path === entry.path || !areNested(path, entry.path);
   // So are the files in a subfolder of the new place.
   if (isWithin(nameOfPlace(files), nameOfPlace(place))) return false;
   // Nobody can look into another folder of the same share.

@@ -19,11 +19,13 @@ export function holdsCode(path: string): boolean {
 /** Matches /dev, /proc, /sys, /tmp, /run, /var/tmp, /var/run and /var/log, and all below them. */
 const TRANSIENT = /^\/(dev|proc|sys|(var\/)?(tmp|run)|var\/log)(\/|$)/;
 
-/** True for a folder of a container that holds temporary files, a cache, logs or code. */
+/**
+ * True for a folder of a container that has no data, by a name that a standard or a tool has given it: the system's
+ * folders for temporary files, caches and logs (Filesystem Hierarchy Standard 3.0), and those for installed packages.
+ * Names that an application chooses, such as /app/logs, /cache or /build, say nothing about its files.
+ */
 export function isScratch(path: string): boolean {
-  // A log below /var/lib may be a transaction log, as in /var/lib/zookeeper/log.
-  const isLog = /\/logs?$/.test(path) && !isWithin(path, '/var/lib');
-  return TRANSIENT.test(path) || /^\/var\/cache\/|\/(te?mp|\.?cache)$/.test(path) || isLog || holdsCode(path);
+  return TRANSIENT.test(path) || isWithin(path, '/var/cache') || /\/(node_modules|\.venv|\.next)$/.test(path);
 }
 
 /** True for a path of a node that belongs to its system. Monitors and agents often mount these without `:ro`. */

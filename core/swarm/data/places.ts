@@ -4,6 +4,7 @@ import { normalPath } from '../../compose/mounted';
 import type { ApiListedContainer, ApiMount, ApiVolume, ServiceSpec } from '../../docker/types';
 import { areNested, isWithin } from './paths';
 import { isLocal, mountsIn } from './volumes/local';
+import { mountOfReplica, volumeOfReplica } from './volumes/replicas';
 
 /** A volume or a folder of a node, or a subfolder of either, such as `data` in the volume `shop_db`. */
 export interface Place {
@@ -19,6 +20,8 @@ export interface Place {
   isRemote?: true;
   /** For a volume that is declared on NFS or CIFS: its server and folder. */
   share?: string;
+  /** Where each replica has its own volume: the number of the replica. Default: the first, or all of them. */
+  replica?: number;
 }
 
 /**
@@ -52,8 +55,12 @@ export function mountAbove(spec: ServiceSpec, path: string): ApiMount | undefine
     .sort((one, other) => other.Target.length - one.Target.length)[0];
 }
 
-/** Returns the place of a path within a mount; undefined if its files end with the task. */
-export function placeIn({ Type, Source, Target, VolumeOptions }: ApiMount, path = Target): Place | undefined {
+/**
+ * Returns the place of a path within a mount; undefined if its files end with the task. Where each replica has its own
+ * volume, that is the first replica's place.
+ */
+export function placeIn(mount: ApiMount, path = mount.Target): Place | undefined {
+  const { Type, Source, Target, VolumeOptions } = mountOfReplica(mount);
   if (!Source || !['volume', 'bind'].includes(Type)) return undefined;
   const below = posix.join(VolumeOptions?.Subpath ?? '', posix.relative(Target, path));
   const subpath = below === '.' ? undefined : below;
@@ -62,6 +69,11 @@ export function placeIn({ Type, Source, Target, VolumeOptions }: ApiMount, path 
   const device = boundFolder({ Options });
   const isRemote = (!isLocal({ Driver, Options }) && device === undefined) || undefined;
   return { kind: 'volume', source: Source, subpath, device, isRemote, share: shareOf({ Options }) };
+}
+
+/** Turns the first replica's place into that of another replica. */
+export function placeOfReplica(first: Place, replica = 1): Place {
+  return replica === 1 ? first : { ...first, source: volumeOfReplica(first.source, replica), replica };
 }
 
 /** Returns the server and folder of a volume on NFS or CIFS, such as `nas/srv/data`. */

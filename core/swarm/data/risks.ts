@@ -15,6 +15,7 @@ import type { DataEntry } from './record';
 import { sourceLine } from './volumes/advice';
 import { nodesNeeded, replicasOf } from './volumes/choose-nodes';
 import type { VolumePolicies } from './volumes/local';
+import { isForEachReplica } from './volumes/replicas';
 
 /**
  * Describes the risk that two servers of a database get the same files: as replicas, or during an update in the order
@@ -26,7 +27,7 @@ export function describeSecondWriter(workload: Workload, policies: VolumePolicie
   const replicas = replicasOf(spec);
   const isSharedByReplicas = (folder: DataEntry): boolean => {
     // With a template, each replica has a volume of its own.
-    if (isTemplate(folder)) return false;
+    if (isTemplate(folder) || isForEachReplica(mountAbove(spec, folder.path))) return false;
     // A network share is the same on all nodes. A local volume has one copy on each of the service's nodes.
     const copies = folder.isRemote ? 1 : nodesNeeded(spec);
     return replicas > copies;

@@ -34,7 +34,7 @@ export function planSecuring(service: ApiService, carries: readonly Carry[], inv
     const mounted = withKeptMounts(spec, [...keptMounts(Spec), ...added.values()]);
     return withNodeStorage(mounted, [...nodeStorageOf(Spec), ...folders]);
   };
-  const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ node }) => node))];
+  const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ home }) => home))];
   if (isGlobal(Spec.Mode)) return { nodes, labels: new Map(), change: withNewMounts };
   return { nodes, ...planPinning({ service, nodes }, withNewMounts, inventory) };
 }
@@ -54,10 +54,10 @@ export function swarmAfterSecuring(swarm: SwarmSnapshot, { ending }: DataPlan, i
 /** Returns the volumes of each node, with those added that the plan's carries will create. */
 export function copiesAfterSecuring(copies: Copies, { ending }: DataPlan): Copies {
   const after = new Map(copies);
-  for (const { node, place } of ending.flatMap(({ carries }) => carries)) {
-    const volumes = after.get(node.ID);
+  for (const { home, place } of ending.flatMap(({ carries }) => carries)) {
+    const volumes = after.get(home.ID);
     if (!volumes || place.kind !== 'volume' || volumes.some(({ Name }) => Name === place.source)) continue;
-    after.set(node.ID, [
+    after.set(home.ID, [
       ...volumes,
       { Name: place.source, Driver: 'local', Mountpoint: '', Options: null, Labels: null },
     ]);

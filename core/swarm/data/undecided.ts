@@ -1,19 +1,15 @@
 /**
- * Finds the `VOLUME`s of images on which the user has to decide before a deployment. A release normally gives a
- * `VOLUME` a kept mount. That may be wrong for several replicas, which would share its files, and for a new image,
- * whose own files it would hide. The user decides in the stack's setting `mounts`: `data` keeps the files, and `source`
+ * Finds the `VOLUME`s of images on which the user has to decide before a deployment: those whose kept mount would hide
+ * the files of a new image. The user decides in the stack's setting `mounts`: `data` keeps the files, and `source`
  * starts each task with the files of the image.
  */
-import type { ApiService, ServiceSpec } from '../../docker/types';
+import type { ApiMount, ApiService, ServiceSpec } from '../../docker/types';
 import type { Cause } from '../cause';
-import { serviceNamed } from '../snapshot';
 import { imageOf } from '../specs';
-import { isDatabaseAt, mountsKey, ownVolume, unnamedPaths, useOf } from './image-volumes';
-import { homesOf, type Inventory, rescuePlace, unnamedOf, workloadOf } from './inventory';
-import { contentOf } from './places';
+import { mountsKey, ownVolume } from './image-volumes';
 import type { DataPlan } from './plan';
-import { isUp } from './unnamed';
 import { keptMounts } from './volumes/kept-mounts';
+import { mountOfReplica } from './volumes/replicas';
 
 /** A `VOLUME` whose files a service takes along to another image. */
 export interface InheritedVolume {
@@ -28,14 +24,19 @@ export function inheritedVolumes({ specs, ending }: DataPlan): InheritedVolume[]
   for (const { service: running, carries } of ending) {
     const next = specs.find(({ Name }) => Name === running.Spec.Name);
     if (!next || imageOf(next) === imageOf(running.Spec)) continue;
-    const filled = [...keptMounts(running.Spec), ...carries.map(({ mount }) => mount)].map(({ Source }) => Source);
-    for (const { Source, Target: path } of keptMounts(next)) {
+    const filled = [...keptMounts(running.Spec), ...carries.map(({ mount }) => mount)].map(firstVolumeOf);
+    for (const mount of keptMounts(next)) {
+      const [volume, path] = [firstVolumeOf(mount), mount.Target];
       // A kept subfolder of a declared mount doesn't count: with that mount, the user has chosen to hide the files.
-      const isSeparateVolume = Source === ownVolume(next, path);
-      if (isSeparateVolume && filled.includes(Source)) inherited.push({ running, next, path });
+      const isSeparateVolume = volume === ownVolume(next, path);
+      if (isSeparateVolume && filled.includes(volume)) inherited.push({ running, next, path });
     }
   }
   return inherited;
+}
+
+function firstVolumeOf(mount: ApiMount): string | undefined {
+  return mountOfReplica(mount).Source;
 }
 
 export function describeHiddenFiles({ next, path }: InheritedVolume, stack: string): Cause {
@@ -45,38 +46,12 @@ export function describeHiddenFiles({ next, path }: InheritedVolume, stack: stri
   };
 }
 
-/** Describes each `VOLUME` in which a service has files that its several replicas won't get. */
-export function describeUnsharedFiles(next: ServiceSpec, inventory: Inventory): Cause[] {
-  const running = serviceNamed(next.Name, inventory);
-  const workload = workloadOf(next, inventory);
-  const { stack, policies } = inventory.record;
-  return unnamedPaths(workload)
-    .filter((path) => useOf(workload, path, policies) === 'unclear' && running && hasFilesAt(path, running, inventory))
-    .map((path) => {
-      const keeping = isDatabaseAt(workload, path)
-        ? 'to keep them, set `replicas: 1`, or give each replica its own volume'
-        : `to share one volume on one node, set ${mountLine(next, path, 'data')} there`;
-      return {
-        cause: `${next.Name} has files in its VOLUME ${path}, and with several replicas each new task starts without them`,
-        fix: `to give them up, set ${mountLine(next, path, 'source')} under stacks.${stack}.mounts; ${keeping}`,
-      };
-    });
-}
-
-/**
- * True if a service has files at a path: in the volume of its kept mount, or else in the unnamed volume of a running
- * task. Ended tasks don't count, as a cache such as Redis writes a file whenever it stops.
- */
-function hasFilesAt(path: string, service: ApiService, inventory: Inventory): boolean {
-  const isKept = keptMounts(service.Spec).some(({ Target }) => Target === path);
-  return homesOf(service, inventory).some((node) => {
-    const ofTasks = unnamedOf(service, node, inventory).filter((one) => one.path === path && isUp(one.container));
-    const places = isKept ? [rescuePlace(service.Spec, path)] : ofTasks;
-    return places.some((place) => contentOf(place, inventory.disks.get(node.ID)) === 'files');
-  });
+/** Replicas get volumes of their own, so there is nothing to describe. To be removed with its call in a release's plan. */
+export function describeUnsharedFiles(_next: ServiceSpec, _inventory: unknown): Cause[] {
+  return [];
 }
 
 /** Returns an entry for `mounts` of a stack, such as `'web:/data': source`. */
-export function mountLine(spec: ServiceSpec, path: string, kind: 'data' | 'source'): string {
+function mountLine(spec: ServiceSpec, path: string, kind: 'data' | 'source'): string {
   return `\`'${mountsKey(spec, path)}': ${kind}\``;
 }

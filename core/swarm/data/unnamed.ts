@@ -17,6 +17,8 @@ export function isUnnamed(volume: string): boolean {
 export interface UnnamedVolume extends Place {
   container: ApiListedContainer;
   service: string;
+  /** The number of its task's replica; NaN for a global service. */
+  slot: number;
   /** In the container. */
   path: string;
   /** On the node. */
@@ -34,22 +36,27 @@ export interface UnnamedVolume extends Place {
  */
 export function unnamedOn({ containers, volumes }: Omit<Disk, 'paths'>): UnnamedVolume[] {
   const folders = new Map(volumes.map(({ Name, Mountpoint }) => [Name, Mountpoint]));
-  const startedContainers = containers
-    .filter(({ State }) => State !== 'created')
-    .sort((one, other) => Number(isUp(other)) - Number(isUp(one)) || other.Created - one.Created);
+  const startedContainers = containers.filter(({ State }) => State !== 'created').sort(newestFirst);
   const unnamed: UnnamedVolume[] = [];
   for (const container of startedContainers) {
     const service = container.Labels?.[SERVICE_LABEL];
     if (service === undefined) continue;
+    // A task is named <service>.<slot or node id>.<task id>.
+    const slot = Number(container.Labels?.['com.docker.swarm.task.name']?.split('.').at(-2));
     for (const { Name: source = '', Destination: path } of container.Mounts ?? []) {
       const folder = folders.get(source);
       if (folder === undefined || !isUnnamed(source) || isScratch(path)) continue;
       // The folder is <Docker's root>/volumes/<name>/_data.
       const startFile = posix.join(folder, '../../../containers', container.Id, 'hostname');
-      unnamed.push({ kind: 'unnamed', source, container, service, path, folder, startFile });
+      unnamed.push({ kind: 'unnamed', source, container, service, slot, path, folder, startFile });
     }
   }
   return unnamed;
+}
+
+/** Sorts running containers first, and then the newest. */
+export function newestFirst(one: ApiListedContainer, other: ApiListedContainer): number {
+  return Number(isUp(other)) - Number(isUp(one)) || other.Created - one.Created;
 }
 
 export function isUp({ State }: ApiListedContainer): boolean {

@@ -38,7 +38,15 @@ export function isSlowToStop(task: TaskSpec): boolean {
 export function mustStopBeforeUpdate(from: ServiceSpec, to: ServiceSpec): boolean {
   if (mayOverlap(from, to)) return true;
   if (isAnyJob(from) || isAnyJob(to)) return false;
-  return breaksMeshPorts(from, to);
+  return breaksMeshPorts(from, to) || passesOnVolume(from, to);
+}
+
+/**
+ * True if a single replica gets company, each with a volume of its own. Its volume then belongs to slot 1, which swarm
+ * would start at once if the replica runs in another slot, as it may after a scale-down.
+ */
+function passesOnVolume(from: ServiceSpec, to: ServiceSpec): boolean {
+  return mostTasksOf(from) === 1 && hasDataOnNode(from) && !hasVolumePerTask(from) && hasVolumePerTask(to);
 }
 
 /**

@@ -2,20 +2,10 @@
 import { type Agreements } from '../../../core/agreements';
 import { commandLine } from '../../../core/command-line';
 import { type ApiService } from '../../../core/docker/types';
-import { writtenAt } from '../../../core/swarm/data/carry';
 import { describeMissing, optOutHint, placeText } from '../../../core/swarm/data/describe';
-import { unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
-import {
-  homesOf,
-  type Inventory,
-  rescuePlace,
-  unnamedData,
-  unnamedOf,
-  workloadOf,
-} from '../../../core/swarm/data/inventory';
+import { homesOf, type Inventory, unnamedData, unnamedOf, workloadOf } from '../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
-import { contentOf } from '../../../core/swarm/data/places';
 import { type DataRecord } from '../../../core/swarm/data/record';
 import { lostRecords, type RecordCopies } from '../../../core/swarm/data/record-copies';
 import {
@@ -24,9 +14,7 @@ import {
   describeUnmountedRows,
   imageWithFixedDigest,
 } from '../../../core/swarm/data/risks';
-import { mountLine } from '../../../core/swarm/data/undecided';
 import { isUp } from '../../../core/swarm/data/unnamed';
-import { nodesText } from '../../../core/swarm/data/volumes/location';
 import { compareNames, takesTasks } from '../../../core/swarm/nodes';
 import { hostnameOf } from '../../../core/swarm/services/hostnames';
 import { isAnyJob } from '../../../core/swarm/services/mode';
@@ -75,7 +63,6 @@ export function dataFindings(agreements: Agreements, inventory: Inventory): Find
     const lost = lostData(service, inventory, agreements, restart);
     const findings = [
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
-      ...unclearPaths(service, inventory),
       ...riskySettings(service, inventory),
       ...movingTag(service, inventory),
     ];
@@ -146,38 +133,6 @@ function dataAtRisk(service: ApiService, inventory: Inventory, restart: string):
       cause,
       fix: `move the data to a lasting volume: ${restart}`,
     };
-  });
-}
-
-/**
- * Reports the unnamed volumes that count neither as data nor as disposable, as with several replicas. It is a warning
- * if the service has written files there, and advice if the volume is empty and several replicas would have to share
- * it (`unclear`). A volume with only the files of its image isn't reported, as those are most likely code.
- */
-function unclearPaths(service: ApiService, inventory: Inventory): ServiceFinding[] {
-  const { Spec } = service;
-  const { record, disks } = inventory;
-  const workload = workloadOf(Spec, inventory);
-  return unnamedPaths(workload).flatMap((path): ServiceFinding[] => {
-    const use = useOf(workload, path, record.policies);
-    if (use === 'data' || use === 'disposable') return [];
-    const fix = `under stacks.${record.stack}.mounts, keep the files with ${mountLine(Spec, path, 'data')}, or give them up with ${mountLine(Spec, path, 'source')}`;
-    const saved = rescuePlace(Spec, path);
-    const nodes = inventory.nodes.filter(({ ID }) => contentOf(saved, disks.get(ID)) === 'files');
-    if (nodes.length + writtenAt(path, service, inventory).length > 0) {
-      const earlier = nodes.length > 0 ? `; earlier ones are saved in ${placeText(saved)} on ${nodesText(nodes)}` : '';
-      const cause = `writes to the unnamed volume at ${path}, and each new task starts without those files${earlier}`;
-      return [{ severity: 'warning', code: 'data-unnamed', subject: Spec.Name, cause, fix }];
-    }
-    const isEmpty = homesOf(service, inventory).some((node) =>
-      unnamedOf(service, node, inventory).some(
-        (one) => one.path === path && contentOf(one, disks.get(node.ID)) === 'empty',
-      ),
-    );
-    const cause = `has an unnamed volume at ${path}, which is empty for each new task`;
-    return use === 'unclear' && isEmpty
-      ? [{ severity: 'advice', code: 'data-unnamed', subject: Spec.Name, cause, fix }]
-      : [];
   });
 }
 

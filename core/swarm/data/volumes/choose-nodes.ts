@@ -55,8 +55,13 @@ export function replicasOf({ Mode }: ServiceSpec): number {
  * in host mode or `max_replicas_per_node` spreads them.
  */
 export function nodesNeeded(spec: ServiceSpec): number {
-  const perNode = hostPorts(spec).length > 0 ? 1 : (spec.TaskTemplate.Placement?.MaxReplicas ?? 0);
-  return perNode === 0 ? 1 : Math.ceil(replicasOf(spec) / perNode);
+  return Math.max(1, Math.ceil(replicasOf(spec) / mostReplicasPerNode(spec)));
+}
+
+export function mostReplicasPerNode(spec: ServiceSpec): number {
+  if (hostPorts(spec).length > 0) return 1;
+  const limit = spec.TaskTemplate.Placement?.MaxReplicas ?? 0;
+  return limit === 0 ? Infinity : limit;
 }
 
 export function hasPlatform({ Description }: ApiNode, { TaskTemplate }: ServiceSpec): boolean {

@@ -4,6 +4,7 @@ import { mountsOf } from '../../../compose/swarm-spec/mounts';
 import type { ApiMount, ApiVolume, ServiceSpec } from '../../../docker/types';
 import { grouped, ownValue } from '../../../records';
 import { type VolumePolicy } from '../../../settings/values';
+import { mountsOfReplicas } from './replicas';
 
 /** Policies by the name of the volume on the swarm. */
 export type VolumePolicies = Readonly<Record<string, VolumePolicy>>;
@@ -48,10 +49,10 @@ export function isFolder(volume: string): boolean {
 }
 
 /** Lists the named volumes of a service, and the folders of its node storage, which count as local volumes. */
-export function volumeMounts(spec: Pick<ServiceSpec, 'TaskTemplate' | 'Labels'>): VolumeMount[] {
+export function volumeMounts(spec: ServiceSpec): VolumeMount[] {
   const onNode = nodeStorageOf(spec);
   return [
-    ...namedVolumes(mountsIn(spec)).map((mount) =>
+    ...namedVolumes(mountsOfReplicas(spec)).map((mount) =>
       onNode.includes(mount.volume) ? { ...mount, isLocal: true } : mount,
     ),
     ...onNode.filter(isFolder).map((volume) => ({ volume, isLocal: true, isWritable: true })),

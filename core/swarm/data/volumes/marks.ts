@@ -13,6 +13,7 @@ import { STOPPED_JOB } from '../../services/jobs';
 import { UPDATE_STOP_CONSTRAINT } from '../../services/stop-for-update';
 import { withoutKeptMounts } from './kept-mounts';
 import { NODE_STORAGE_LABEL } from './local';
+import { REPLICAS_BEFORE_STOP_LABEL } from './replicas';
 
 const PIN_PREFIX = 'pulumi-swarm.pin.';
 const LIVE_PREFIX = 'pulumi-swarm.volume.';
@@ -50,7 +51,7 @@ const LABELS = {
   held: 'pulumi-swarm.held-on',
   disposable: 'pulumi-swarm.disposable',
   limit: 'pulumi-swarm.max-replicas-before-hold',
-  stopped: 'pulumi-swarm.replicas-before-stop',
+  stopped: REPLICAS_BEFORE_STOP_LABEL,
   storage: NODE_STORAGE_LABEL,
 };
 

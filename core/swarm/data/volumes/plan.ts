@@ -19,6 +19,7 @@ import {
   isLocal,
   localNames,
   mounts,
+  mountsIn,
   policyOf,
   volumeMounts,
   type VolumePolicies,
@@ -26,6 +27,7 @@ import {
 } from './local';
 import { dataVolumes, liveNodes, nodesWithDataOf } from './location';
 import { ownConstraints, type Pin, pinOf, withDisposable, withPin } from './marks';
+import { isForEachReplica } from './replicas';
 
 /** The volumes on the machines, by node id. Machines that didn't answer are missing. */
 export type Copies = ReadonlyMap<string, readonly ApiVolume[]>;
@@ -189,11 +191,13 @@ class Planner {
     const fitting = this.snapshot.nodes.filter((node) => fits(node, spec));
     // The nodes with all data that was looked at so far. Undefined until a volume or folder is found on any node.
     let withData: ApiNode[] | undefined;
+    // Swarm can't tie a replica to a node. So replicas with volumes of their own are not spread over further copies.
+    const mostCopies = mountsIn(spec).some(isForEachReplica) ? nodesNeeded(spec) : replicasOf(spec);
     for (const volume of volumes.filter((name) => !isFolder(name))) {
       const { nodes, usedBy } = this.locate(volume, demand);
       const usable = nodes.filter((node) => (withData ?? fitting).includes(node));
       const refusal = { service: spec.Name, volume };
-      const hasRivalCopies = usedBy === 'nobody' && usable.length > replicasOf(spec);
+      const hasRivalCopies = usedBy === 'nobody' && usable.length > mostCopies;
       if (hasRivalCopies) return { ...refusal, reason: 'ambiguous', nodes: usable };
       if (usable.length > 0) {
         withData = usable;

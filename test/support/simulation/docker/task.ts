@@ -10,6 +10,15 @@ import { Refusal } from './refusal';
 /** The slot of a task: the number of a replica, or the id of a node for a global service. */
 export type Place = number | string;
 
+/** Expands the templates of swarm that depend on a task's slot. */
+function withSlot(template: string, slot: number): string {
+  return template
+    .replaceAll('{{.Task.Slot}}', String(slot))
+    .replaceAll(/\{\{if ne \.Task\.Slot "(\d+)"\}\}(.*?)\{\{end\}\}/g, (_, other: string, text: string) =>
+      Number(other) === slot ? '' : text,
+    );
+}
+
 /** The end of a process, `after` some milliseconds. Default status: 1. */
 export interface Ending {
   after: number;
@@ -153,7 +162,10 @@ export class Task {
       'com.docker.swarm.task.id': id,
       'com.docker.swarm.task.name': name,
     };
-    const mounts = spec.ContainerSpec?.Mounts ?? [];
+    const mounts = (spec.ContainerSpec?.Mounts ?? []).map((mount) => ({
+      ...mount,
+      Source: mount.Source && withSlot(mount.Source, typeof place === 'number' ? place : 0),
+    }));
     const isRunning = (): boolean => this.isRunning && !this.isLost && machine.membership?.member === member;
     machine.pulledImages.add(image);
     try {

@@ -5,7 +5,6 @@ import { pinOf } from '../../../../core/swarm/data/volumes/marks';
 import { secureAndStop } from '../../../../operations/data/guard';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
-import { Refusal } from '../../../support/simulation/docker/refusal';
 import { on } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
@@ -44,15 +43,32 @@ describe.each(LAYOUTS)('the data of PostgreSQL 17 %s', (_, volumes, folder) => {
     expect([await data.up(), await data.status(), data.app.scene.warnings]).toEqual([[], '', []]);
   });
 
-  it('is not left behind for PostgreSQL 18, or for further replicas', async () => {
+  it('is not left behind for PostgreSQL 18', async () => {
     expect(await data.refusal(() => data.up({ image: 'postgres:18' }))).toContain(
       `app_db would look for its data in /var/lib/postgresql/18/docker and start empty, while its data is at ${PGDATA}`,
     );
-    expect(await data.refusal(() => data.up({ image: 'postgres:17', deploy: { replicas: 2 } }))).toContain(
-      'set `replicas: 1`, or give each replica its own volume',
-    );
   });
 });
+
+it.each(LAYOUTS.slice(0, 2))('the data of PostgreSQL 17 %s is not shared with a second replica', async (_, volumes) => {
+  for (const name of ['n4', 'n5']) data.machine(name).files.makeFolder('/srv/pg');
+  await data.release({ image: 'postgres:17', volumes });
+  expect(await data.refusal(() => data.up({ deploy: { replicas: 2 } }))).toContain(
+    'set `replicas: 1`, or give each replica its own volume',
+  );
+});
+
+it.each(['/app/logs', '/cache', '/srv/build', '/vendor', '/data/tmp'])(
+  'the VOLUME %s keeps its files',
+  async (path) => {
+    data.addImage('shop:1', [path]);
+    await data.release({ image: 'shop:1' });
+    data.write(path);
+    await data.crash();
+    await data.release();
+    expect(data.rows(path)).toBe('rows');
+  },
+);
 
 describe('a database without a mount', () => {
   it('stops before its new task starts, even behind a published port', async () => {
@@ -248,13 +264,14 @@ describe('the VOLUMEs of any program with one replica', () => {
     expect([code(), data.rows('/srv/storage'), await data.status()]).toEqual([expected, 'rows', '']);
   });
 
-  it('are not left behind for a second replica before the user has decided', async () => {
-    expect(await data.refusal(() => data.up({ deploy: { replicas: 2 } }))).toContain(
-      'app_db has files in its VOLUME /srv/storage, and with several replicas each new task starts without them',
-    );
+  it('are shared with a second replica by the line `data`', async () => {
     data.inputs = { mounts: { 'db:/srv/code': 'source', 'db:/srv/storage': 'data' } };
-    await data.up();
-    expect([data.app.tasks().length, data.rows('/srv/storage')]).toEqual([2, 'rows']);
+    await data.up({ deploy: { replicas: 2 } });
+    expect([
+      data.app.tasks().length,
+      data.rows('/srv/storage'),
+      data.app.copies('app_folder-db-srv-storage.2'),
+    ]).toEqual([2, 'rows', []]);
   });
 });
 
@@ -298,77 +315,6 @@ describe('a task that an earlier version has started with unnamed volumes', () =
   });
 });
 
-describe('the VOLUMEs of several replicas', () => {
-  beforeEach(async () => {
-    data.addImage('shop:1', ['/tmp', '/var/log/shop', '/srv/code', '/srv/storage'], { files: ['/srv/code/index'] });
-    data.inputs = { startFirst: true };
-    await data.release({ image: 'shop:1', ports: ['80:80'], deploy: { ...on('node.hostname == n4'), replicas: 2 } });
-  });
-
-  it('neither pin, pause nor block them while nothing is written there', async () => {
-    for (const path of ['/tmp', '/var/log/shop']) data.write(path);
-    await data.release();
-    expect([pinOf(spec()), spec().UpdateConfig?.Order, data.app.scene.warnings]).toEqual([
-      undefined,
-      'start-first',
-      [],
-    ]);
-    expect(await data.status()).toMatch(/^note: .* at \/srv\/storage, .*\n.*`'db:\/srv\/storage': data`.*$/);
-  });
-
-  it('stop a release once they have files', async () => {
-    data.write('/srv/storage');
-    expect(await data.refusal(() => data.release())).toMatch(
-      /has files in its VOLUME \/srv\/storage, .*\n.*`'db:\/srv\/storage': source`.*`'db:\/srv\/storage': data` there$/,
-    );
-  });
-
-  it('lose no written file to restarts, or to the removal of the stack', async () => {
-    const written = ['a', 'b', 'c', 'd', 'e'];
-    for (const rows of written) {
-      await data.restart();
-      data.write('/srv/storage', rows);
-    }
-    expect(await data.status()).toMatch(/^warning: app_db: writes to the unnamed volume at \/srv\/storage/);
-    await data.app.run.down();
-    expect(data.rowsOnDisks).toEqual(written);
-  });
-
-  it.each([false, true])('keep their files by the line `data`; after a restart: %s', async (isLate) => {
-    data.write('/srv/storage');
-    if (isLate) await data.restart();
-    expect(await data.status()).toMatch(
-      isLate ? /^warning: .* are saved in the volume app_folder-db-srv-storage on n4/ : /^warning: /,
-    );
-    data.inputs = { mounts: { 'db:/srv/storage': 'data' } };
-    await data.up();
-    expect([data.rows('/srv/storage'), await data.status()]).toEqual(['rows', '']);
-    await data.release();
-    await data.rollBack(1);
-    expect(data.rows('/srv/storage')).toBe('rows');
-  });
-
-  it('stay with the task that outlasts a failed restart', async () => {
-    const { simulation } = data.app.scene;
-    const container = simulation.containerOf('app_db');
-    data.write('/srv/storage');
-    jest.spyOn(simulation.swarm.workload, 'update').mockImplementation(() => {
-      throw new Refusal(400, 'not now');
-    });
-    await expect(data.restart()).rejects.toThrow('not now');
-    expect([container.read('/srv/storage/table'), data.rowsOnDisks]).toEqual(['rows', ['rows']]);
-    expect(data.app.copies('app_folder-db-srv-storage')).toEqual([]);
-  });
-
-  it('are given up by the line `source`, which restarts nothing', async () => {
-    data.write('/srv/storage');
-    const tasks = data.app.tasks();
-    data.inputs = { ...data.inputs, mounts: { 'db:/srv/storage': 'source' } };
-    await data.up();
-    expect([await data.status(), data.app.tasks()]).toEqual(['', tasks]);
-  });
-});
-
 it('drains one of the nodes on which a service has data in unnamed volumes', async () => {
   data.addImage('files:1', []);
   const placement = { constraints: ['node.role == worker'], max_replicas_per_node: 1 };
@@ -386,18 +332,17 @@ it('drains one of the nodes on which a service has data in unnamed volumes', asy
   expect([data.rowsOnDisks, await data.status()]).toEqual([['n4', 'n5'], '']);
 });
 
-it.each([
-  [1, ['POST /images/create']],
-  [2, []],
-])(
-  'releases %i replicas without data with no list of volumes, no script, and the pulls %j',
-  async (replicas, pulls) => {
+it.each([1, 2])(
+  'releases %i replicas without data with one pull, no list of volumes and no script',
+  async (replicas) => {
     data.addImage('shop', ['/tmp']);
     data.app.scene.simulation.digests.set('shop:2', `sha256:${'2'.repeat(64)}`);
     await data.up({ image: 'shop:1', deploy: { replicas, update_config: { order: 'start-first' } } });
     const requests = jest.spyOn(data.app.scene.simulation.faults, 'before');
     await data.up({ image: 'shop:2' });
     const made = requests.mock.calls.map(([, request]) => request);
-    expect(made.filter((request) => /images\/create|\/volumes|^exec (?!logins)/.test(request))).toEqual(pulls);
+    expect(made.filter((request) => /images\/create|\/volumes|^exec (?!logins)/.test(request))).toEqual([
+      'POST /images/create',
+    ]);
   },
 );

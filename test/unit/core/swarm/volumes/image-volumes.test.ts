@@ -44,12 +44,9 @@ const placesOf = (one: Workload): string[] =>
     .flatMap(({ Target }) => placeAt(one, Target) ?? [])
     .map(nameOfPlace);
 
-it('keeps every VOLUME of popular images, but those for temporary files, caches and logs', () => {
+it('keeps every VOLUME of popular images, but the system’s folders for temporary files, caches and logs', () => {
   const dropped = POPULAR_IMAGES.flatMap(({ image }) => unnamedPaths(kept(workload(image))));
   expect([...new Set(dropped)].sort()).toEqual([
-    '/cache',
-    '/logs',
-    '/mosquitto/log',
     '/run',
     '/sys/fs/cgroup',
     '/tmp',
