@@ -9,9 +9,9 @@
 import { repositoryOf } from '../../compose/image';
 import { dataVolumeKey, normalPath } from '../../compose/mounted';
 import { supportsSubpath } from '../../compose/newer-keys';
-import { STACK_LABEL } from '../../compose/objects';
 import type { ApiImage, ApiMount, ApiNode, ServiceSpec } from '../../docker/types';
 import { ownValue } from '../../records';
+import { volumeLabelsOf } from '../guests';
 import { isStaleJoin } from '../nodes';
 import { isAnyJob, isGlobal } from '../services/mode';
 import { commandOf } from '../services/tasks';
@@ -289,7 +289,7 @@ function separateMount(workload: Workload, path: string): ApiMount {
 
 /** Returns the mount of the named volume that stands for one `VOLUME` of one service. */
 export function ownMount(spec: ServiceSpec, path: string): ApiMount {
-  const Labels = { [STACK_LABEL]: stackOf(spec) ?? '' };
+  const Labels = volumeLabelsOf(spec);
   return { Type: 'volume', Source: ownVolume(spec, path), Target: path, VolumeOptions: { Labels } };
 }
 
