@@ -79,6 +79,31 @@ content_of() {
   if [ -n "$file" ]; then echo files; else echo unchanged; fi
 }
 
+# start_times FOLDER...: prints for each folder of a container when Docker has started it, or `never` or `deleted`.
+start_times() {
+  local folder
+  for folder; do
+    if [ -e "$folder/hostname" ]; then
+      find "$folder/hostname" -printf '%T@\n'
+    elif [ -d "$folder" ]; then
+      echo never
+    else
+      echo deleted
+    fi
+  done
+}
+
+# changed_since TIME PATH...: prints `changed` or `unchanged`. Programs can set a file's mtime, but not its ctime. For a folder
+# the mtime counts, which shows deleted files: entrypoints set the folder's mode at each start, as that of PostgreSQL does.
+changed_since() {
+  local path found
+  for path in "${@:2}"; do
+    found=$(find -H "$path" \( -type d -newermt "@$1" -o ! -type d -newerct "@$1" \) -printf found -quit)
+    [ -z "$found" ] || { echo changed && return; }
+  done
+  echo unchanged
+}
+
 # mark FILE...: creates empty files. Writes through no link, as a container may have written to the folder.
 mark() {
   local file

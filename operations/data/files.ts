@@ -17,6 +17,8 @@ const STEPS = {
   empty: 'emptying the volume',
   place: 'putting the copy in place',
   inspect: 'looking for files in its volumes and folders',
+  start_times: 'reading when its containers have started',
+  changed_since: 'looking for changed files',
   mark: 'marking its volumes',
   write_notes: 'noting which volumes it backs up',
   replace_notes: 'noting which volumes it backs up',

@@ -30,7 +30,7 @@ export class Conversions {
    * Lists the services with data whose base image differs from the one they had before this run, or in the last
    * release.
    */
-  findRebased(): Promise<string[]> {
+  private findRebased(): Promise<string[]> {
     const { request, seen, guard } = this.release;
     const specs = guard?.plan.specs ?? request.specs;
     const versions = [currentRelease(request.history)?.services ?? [], seen.swarm.services.map(({ Spec }) => Spec)];

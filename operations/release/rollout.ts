@@ -370,7 +370,7 @@ export class Rollout {
       {
         wave,
         found: prepared.found,
-        downgrades: await this.conversions.findRebased(),
+        history: this.history,
         failed: new Set(failed.map(({ id }) => id)),
         suspects: failed.flatMap(({ suspect }) => suspect ?? []),
         unproven: this.unproven,

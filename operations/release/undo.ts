@@ -1,5 +1,5 @@
 /**
- * Takes a failed deployment back, unless the compose file sets another failure action. `planUndo` decides what becomes
+ * Takes a failed deployment back, unless the compose file sets another failure action. `planSafeUndo` decides what becomes
  * of each service, and this file does it: updated services return to their previous specs, new ones are removed, and
  * removed ones are created again. The plan calls these `reverted`, `discarded` and `restored`. Databases go back first,
  * as many clients exit without them.
@@ -7,21 +7,16 @@
 import { commandLine } from '../../core/command-line';
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
-import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
-import {
-  canReturnAlone,
-  type FailedDeployment,
-  mustStopToReturn,
-  planUndo,
-  type UndoPlan,
-} from '../../core/swarm/releases/undo';
+import { describeObstacles } from '../../core/swarm/releases/changed-files';
+import { canReturnAlone, type FailedDeployment, mustStopToReturn, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import type { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
-import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
+import { canonical, hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import { stackOf } from '../../core/swarm/specs';
-import type { RunOnManager } from '../access/access';
+import type { ConnectedMachine, RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
@@ -31,6 +26,7 @@ import { readStack } from '../services/view';
 import { type Aftermath } from './failures';
 import { judgeTasks } from './judge';
 import { showLastLog } from './last-log';
+import { planSafeUndo, type SafeUndo } from './safe-undo';
 import {
   applyServices,
   createService,
@@ -42,10 +38,12 @@ import {
   type Wave,
 } from './services';
 
-interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven' | 'busy'> {
+interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'busy'> {
   wave: Wave;
   /** The stack before the release. */
   found: StackView;
+  /** The tasks that the release has seen. */
+  history: TaskHistory;
   /** Ids of the services that have failed. */
   failed: ReadonlySet<string>;
   /** The tasks whose logs may say why those services have failed. */
@@ -58,14 +56,13 @@ interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven'
 
 /** @returns what has become of the services, as lines for the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, suspects, downgrades, unproven, busy, databasesAmong, demands }: FailedRelease,
+  { wave, found, history, failed, suspects, unproven, busy, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
   const { onManager } = access;
   try {
     const now = await readStack(wave.stack, onManager, context);
-    const { tasks } = now;
     // Without a stack, the view has the whole swarm.
     const services = now.services.filter(({ ID }) => wave.stack !== undefined || wave.previousVersions.has(ID));
     const updated = new Map(
@@ -76,12 +73,14 @@ export async function undoDeployment(
       }),
     );
     const removed = [...wave.removed.values()];
-    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, busy }, { ...now, services });
+    const deployment = { ...wave, updated, removed, failed, unproven, busy, history };
+    const plan = await planSafeUndo(deployment, { before: found, now: { ...now, services } }, access, context);
+    const { tasks } = plan;
     const scheduled = plan.reverted
       .filter(({ Spec }) => isScheduled(Spec))
       .map(({ ID }) => updated.get(ID))
       .filter((previous) => previous !== undefined);
-    const slow = slowToRevert(plan, services);
+    const slow = slowToRevert(plan, services, updated);
     const earlierTaskIds = new Set(tasks.map(({ ID }) => ID));
     // Only wait for services that ran before the deployment: the rollback won't repair the others.
     const working = workingIn(found);
@@ -109,7 +108,9 @@ export async function undoDeployment(
       ...[...plan.reverted, ...selfReverted].map(({ Spec }) => Spec.Name),
       ...plan.restored.map(({ Name }) => Name),
     ];
-    const returning = new Set([...revertedNames, ...slow.map(({ Name }) => Name)]);
+    // A failed service that was only stopped for the look at its files starts again, but won't work.
+    const resumed = services.filter((one) => isAmong(slow, one) && !(plan.stopped.includes(one) && failed.has(one.ID)));
+    const returning = new Set([...revertedNames, ...resumed.map(({ Spec }) => Spec.Name)]);
     const awaited = working.filter((name) => returning.has(name));
     const notBackLines = await waitForPrevious(wave, awaited, earlierTaskIds, demands, access, context);
     // The release may also have removed services of another stack, as after a rename of the stack.
@@ -126,7 +127,8 @@ export async function undoDeployment(
     for (const { ID } of stoppedOnTheWay) await overwriteStoppedPreviousSpec(onManager, ID, context);
     const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
     const jobLines = jobs.flatMap((job) => runOf(job, tasks));
-    return [...outcomeOf(revertedNames, plan, wave.environment), ...jobLines, ...notBackLines];
+    const keptLines = describeObstacles(plan.obstacles, services, wave);
+    return [...outcomeOf(revertedNames, plan, wave.environment), ...jobLines, ...notBackLines, ...keptLines];
   } catch (error) {
     context.signal.throwIfAborted();
     return [`the rollback failed too: ${messageOf(error)}`];
@@ -144,11 +146,19 @@ function runOf(job: ApiService, tasks: readonly ApiTask[]): string[] {
 /**
  * Returns the previous specs of the services that need an ordinary update instead of swarm's own rollback. Swarm's
  * rollback would start the old version before the new one has stopped, or would restore a stopped spec. Also includes
- * services that are stopped now, as after such a rollback.
+ * services that are stopped now: they get their previous spec if they go back, and otherwise their present one.
  */
-function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): ServiceSpec[] {
+function slowToRevert(
+  { reverted, discarded, stopped }: SafeUndo,
+  services: readonly ApiService[],
+  updated: FailedDeployment['updated'],
+): ServiceSpec[] {
   return services.flatMap((service) => {
-    const { Spec, PreviousSpec } = service;
+    const { ID, Spec, PreviousSpec } = service;
+    if (stopped.includes(service)) {
+      if (discarded.includes(service)) return [];
+      return reverted.includes(service) ? (updated.get(ID) ?? []) : [Spec];
+    }
     if (isStoppedForUpdate(Spec)) return [withoutUpdateStop(Spec)];
     if (!PreviousSpec || !reverted.includes(service)) return [];
     return mustStopToReturn(service) ? [withoutUpdateStop(PreviousSpec)] : [];
@@ -204,7 +214,7 @@ async function revert(
     context.status(`rolling back the service ${service.Spec.Name}`);
     // A port may have moved from one service to another, which has to release it first.
     const attempt = (): Promise<void> =>
-      retryUntilPortsAreFree(() => onManager((manager) => rollBack(manager, service, context)), context);
+      retryUntilPortsAreFree(() => onManager((manager) => rollBackIfUnchanged(manager, service, context)), context);
     await attempt().catch(async (error: unknown) => {
       if (!slowDone || !isPortTaken(error)) throw error;
       await slowDone.then(attempt);
@@ -218,6 +228,19 @@ async function revert(
       onManager((manager) => createService(manager, spec, logins, context).catch(ignoreConflict));
     await retryUntilPortsAreFree(create, context);
   }
+}
+
+/**
+ * Rolls a service back, unless its spec has changed since it was read. Its version can't show that: swarm also raises it
+ * when the update ends, which it may have done during the look at the files, or the wait for a database.
+ */
+async function rollBackIfUnchanged(
+  manager: ConnectedMachine,
+  { ID, Spec }: ApiService,
+  context: StepContext,
+): Promise<void> {
+  const current = (await manager.api.services({ id: [ID] }, { signal: context.signal })).find((one) => one.ID === ID);
+  if (current && canonical(current.Spec) === canonical(Spec)) await rollBack(manager, current, context);
 }
 
 /**
@@ -253,18 +276,13 @@ function describePrevious({ line, errors, states, isServerFault }: ServiceConver
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
-function outcomeOf(
-  revertedNames: readonly string[],
-  { discarded, upgraded, paused }: UndoPlan,
-  environment: string,
-): string[] {
+function outcomeOf(revertedNames: readonly string[], { discarded, paused }: UndoPlan, environment: string): string[] {
   const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !revertedNames.includes(name));
   return [
     ...(revertedNames.length > 0
       ? [`rolled back to the previous version: ${revertedNames.toSorted().join(', ')}`]
       : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
-    ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
     ...paused.flatMap(({ Spec }) => [
       `the update of ${Spec.Name} stays paused, as going back would replace working tasks`,
       `after the fix, finish the update: ${commandLine('restart', environment, Spec.Name)}`,

@@ -7,7 +7,7 @@ import type { ApiNode, ApiVolume, ServiceSpec } from '../../docker/types';
 import { serviceNamed } from '../snapshot';
 import { homesOf, type Inventory, mountedData, recordedFor } from './inventory';
 import { isOfSystem } from './paths';
-import { boundFolder, copiesOf, type Disks, isTemplate, type Place } from './places';
+import { boundFolder, copiesOf, type Disks, isTemplate, type PathState, type Place } from './places';
 import { replicasOf } from './volumes/choose-nodes';
 import { withoutKeptMounts } from './volumes/kept-mounts';
 import { isLocal, nodeStorageOf } from './volumes/local';
@@ -15,6 +15,10 @@ import { mayBeRescheduled } from './volumes/location';
 
 /** File systems that several machines mount, as `stat --file-system` names them. GlusterFS and sshfs are `fuse`. */
 const SHARED = /^(nfs|cifs|smb|fuse|ceph|gfs|ocfs|lustre|gpfs|fhgfs|v9fs|vboxsf|prl_fs|vmhgfs|afs|k-afs|autofs)/;
+
+export function isNetworkShare(state: PathState | undefined): boolean {
+  return SHARED.test(state?.fileSystem ?? '');
+}
 
 /**
  * Lists the folders that keep a service on its node, and the volumes that are local although they are declared with a
@@ -65,7 +69,7 @@ function staysWithFolder({ spec, homes, foundBefore }: MountingService, folder: 
   const { disks } = inventory;
   if (isOfSystem(folder) || !mayBeRescheduled(spec)) return false;
   // The folder is shared if any node has it on a network file system. The share's server has it on its own disk.
-  if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return false;
+  if ([...disks.values()].some(({ paths }) => isNetworkShare(paths.get(folder)))) return false;
   // A folder that was found once keeps the service on its node, even while that node can't be read.
   if (foundBefore.includes(folder)) return true;
   // Replicas that have run on several nodes aren't tied to one of them, as each node has a folder of its own.

@@ -2,6 +2,7 @@
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { withoutMarks } from '../data/volumes/marks';
 import { withReportOf } from '../schedules/marks';
+import { withSafeFailureAction } from '../services/failure-action';
 import { isStoppedJob, runningOnce } from '../services/jobs';
 import { isJob, modeName } from '../services/mode';
 import { forceUpdateOf, storageOf } from '../specs';
@@ -61,7 +62,7 @@ export function updateFor(
   // A forced restart and the repetition of a failed job send the wanted task template even if it means the same. They
   // start new tasks anyway, and those then get the settings that fingerprints leave out, such as the log limit.
   const isRestart = forced > forceUpdateOf(running) || isStoppedJob(now);
-  return {
+  return withSafeFailureAction({
     // A scheduled job keeps the labels in which its timer reports on its runs.
     ...withReportOf(now, wanted),
     TaskTemplate: {
@@ -70,7 +71,7 @@ export function updateFor(
       ForceUpdate: Math.max(forceUpdateOf(running), forced),
     },
     EndpointSpec: meansSame({ EndpointSpec: wanted.EndpointSpec }) ? now.EndpointSpec : wanted.EndpointSpec,
-  };
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
- * The rule for returning to an earlier release, after a failure or by `rollback`: a service with data keeps its new
- * image if the earlier one has another base image, unless that service itself has failed. The newer program may have
- * converted the data, as Redis 8 does with the files of Redis 7. This file has the checks for that rule.
+ * Tells a new version of a program from a change of the project's own code: the former has another base image, and may
+ * convert a service's data, as Redis 8 does with the files of Redis 7. So a release gives it time to start, and `rollback`
+ * leaves it in place or asks. After a failed release, the files decide instead (changed-files.ts).
  */
 import type { ApiImage } from '../../docker/machine-types';
 import type { ServiceSpec } from '../../docker/types';

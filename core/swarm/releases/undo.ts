@@ -1,6 +1,7 @@
 /** Decides which services go back after a failed deployment, so that the stack is left with one version. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { withoutMarks } from '../data/volumes/marks';
+import { withDeclaredFailureAction } from '../services/failure-action';
 import { isAnyJob, isJob } from '../services/mode';
 import { isStoppedForUpdate } from '../services/stop-for-update';
 import type { SwarmSnapshot } from '../snapshot';
@@ -22,8 +23,8 @@ export interface FailedDeployment {
   removed: readonly ServiceSpec[];
   /** Ids of the services that have failed. */
   failed: ReadonlySet<string>;
-  /** Names of the services to which their previous spec would give an older base image (downgrades.ts). */
-  downgrades: readonly string[];
+  /** Names of the previous specs that must not start again, as a new image has changed their files (changed-files.ts). */
+  outdated: readonly string[];
   /** Names of the services whose previous version is in no release, and didn't work. */
   unproven: readonly string[];
   /**
@@ -40,18 +41,14 @@ export interface UndoPlan {
   discarded: ApiService[];
   /** Removed services that are created again. */
   restored: ServiceSpec[];
-  /**
-   * Services that keep their new image because it has already run on their data: a database can't always be downgraded.
-   */
-  upgraded: ApiService[];
   /** Services whose restart stays paused, as some replicas have their new task already. */
   paused: ApiService[];
 }
 
 /**
  * Plans the return to the version before a failed deployment. For example, a deployment gives `web`, `worker` and `db`
- * new images, and `web` fails. Then `web` and `worker` are reverted. `db`, which has a volume, keeps its newer
- * PostgreSQL image, as that image may have converted the data.
+ * new images, and `web` fails. Then `web` and `worker` are reverted. `db` keeps its newer PostgreSQL image, as that
+ * image has changed the files in its volume.
  *
  * Jobs aren't reverted, as the previous job would run again. A new service that has failed stays for its logs, unless a
  * returning service needs its port or volume.
@@ -59,7 +56,7 @@ export interface UndoPlan {
  */
 export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): UndoPlan {
   const { services } = stack;
-  const { updated, created, removed, failed, downgrades, busy } = deployment;
+  const { updated, created, removed, failed, outdated } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   // A failed restart stays as it is if swarm has paused it halfway. Without the pause it has to be undone, or it would
   // go on to the other replicas.
@@ -69,16 +66,17 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
   });
   // If every failed service keeps the new version, the other services keep it too.
   if (failing.length > 0 && failing.every((service) => staysAfterFailure(service, deployment)))
-    return { reverted: [], discarded: [], restored: [], upgraded: [], paused };
+    return { reverted: [], discarded: [], restored: [], paused };
 
   const changed = services.filter((service) => !paused.includes(service) && hasUpdateToUndo(service, deployment));
-  const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
-  const reverted = changed.filter((service) => !upgraded.includes(service) && !busy.includes(service.Spec.Name));
+  const reverted = changed.filter((service) => !mustStay(service, deployment));
 
   // A removed service comes back, unless a service that stays has its name, port or volume.
   const removable = services.filter((service) => isRemovable(service, deployment));
   const staying = services.filter((service) => !reverted.includes(service) && !removable.includes(service));
-  const restored = removed.filter((old) => !isAnyJob(old) && !staying.some(({ Spec }) => excludes(Spec, old)));
+  const restored = removed.filter(
+    (old) => !isAnyJob(old) && !outdated.includes(old.Name) && !staying.some(({ Spec }) => excludes(Spec, old)),
+  );
 
   const returning = [...restored, ...reverted.flatMap(({ ID }) => updated.get(ID) ?? [])];
   const hasEarlierVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
@@ -91,14 +89,18 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
     // It stays if it has replaced a service that doesn't come back, as the stack would be left with neither.
     return !removed.some((old) => excludes(Spec, old));
   });
-  return { reverted, discarded, restored, upgraded, paused };
+  return { reverted, discarded, restored, paused };
 }
 
-/**
- * True if a failed service keeps its new version: its task must not be interrupted, or its `failure_action` says so.
- */
-function staysAfterFailure(service: ApiService, { busy, specs }: FailedDeployment): boolean {
-  return busy.includes(service.Spec.Name) || failureActionOf(service, specs) !== 'rollback';
+/** True if a service's task must not be interrupted, or if the version that it has replaced can't get its files back. */
+function mustStay({ Spec }: ApiService, { busy, outdated, removed }: FailedDeployment): boolean {
+  if (busy.includes(Spec.Name) || outdated.includes(Spec.Name)) return true;
+  return removed.some((old) => outdated.includes(old.Name) && sharesStorage(Spec, old));
+}
+
+/** True if a failed service keeps its new version: for the sake of its data, or as its `failure_action` says so. */
+function staysAfterFailure(service: ApiService, deployment: FailedDeployment): boolean {
+  return mustStay(service, deployment) || failureActionOf(service, deployment.specs) !== 'rollback';
 }
 
 /** True if the deployment has updated a service, and its previous spec is worth returning to. */
@@ -118,13 +120,13 @@ function hasUpdateToUndo(service: ApiService, deployment: FailedDeployment): boo
 
 /** True for a service that the deployment has created, and that can be removed without harm. */
 function isRemovable(service: ApiService, deployment: FailedDeployment): boolean {
-  const { created, removed, failed, downgrades, busy } = deployment;
+  const { created, removed, failed } = deployment;
   const { ID, Spec } = service;
-  if (!created.has(Spec.Name) || busy.includes(Spec.Name)) return false;
+  if (!created.has(Spec.Name) || mustStay(service, deployment)) return false;
   if (failed.has(ID)) return !staysAfterFailure(service, deployment);
   if (!hasData(Spec)) return true;
   // A new service with data only goes if its predecessor can take the data back.
-  return removed.some((old) => sharesStorage(Spec, old)) && !downgrades.includes(Spec.Name);
+  return removed.some((old) => sharesStorage(Spec, old));
 }
 
 /**
@@ -132,7 +134,8 @@ function isRemovable(service: ApiService, deployment: FailedDeployment): boolean
  * @param specs the specs of the deployment. The running spec can't tell, as swarm fills in `pause` there
  */
 function failureActionOf({ Spec }: ApiService, specs: readonly ServiceSpec[]): string {
-  return specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback';
+  const spec = specs.find(({ Name }) => Name === Spec.Name);
+  return (spec && withDeclaredFailureAction(spec).UpdateConfig?.FailureAction) ?? 'rollback';
 }
 
 /**

@@ -114,7 +114,7 @@ export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, chan
       ? 'gets another base image and isn’t ready in time'
       : 'isn’t ready in time';
     const result = rollbackSetting
-      ? `it goes back, as it has ${rollbackSetting}`
+      ? `it goes back, as it has ${rollbackSetting}, provided that its files are unchanged`
       : 'it keeps running, as it may be converting its data';
     lines.push(`if ${name} ${slow}, ${result}`);
   }

@@ -50,6 +50,21 @@ describe('the files of a volume', () => {
     await server.stop();
   });
 
+  it.each([
+    ['only read', 'cat from/table >/dev/null; ls from', 'unchanged'],
+    ['in a folder whose mode is set again', 'chmod 750 from', 'unchanged'],
+    ['written', 'echo x >>from/table', 'changed'],
+    ['written with their old time', 'echo x >>from/table; touch -d 2001-01-01 from/table', 'changed'],
+    ['deleted', 'rm from/sparse', 'changed'],
+    ['joined by a folder', 'mkdir from/empty/new', 'changed'],
+  ])('show a change since the start of a container, or none, if they are %s', async (_, work, expected) => {
+    shell(`mkdir started created; sleep 0.05; touch started/hostname; sleep 0.05; ${work}`);
+    const containers = ['started', 'created', 'gone'].map((name) => join(folder, name));
+    const [time = '', ...others] = (await runOnFiles(ssh, 'start_times', containers, signal)).split('\n');
+    expect(others).toEqual(['never', 'deleted']);
+    expect(await runOnFiles(ssh, 'changed_since', [time, join(folder, 'from')], signal)).toBe(expected);
+  });
+
   it('are given to a user once', async () => {
     const user = shell('echo "$(id -u):$(id -g)"').trim();
     const give = (): Promise<string> => runOnFiles(ssh, 'give', [join(folder, 'from'), '', user], signal);

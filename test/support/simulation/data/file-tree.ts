@@ -77,6 +77,13 @@ export class Folder {
     return this.hasAssumedFiles() || [...this.entries.values()].some(counts);
   }
 
+  /** True if a test has written a file at any depth since then. @param time see {@link File.changedAt} */
+  hasWritesAfter(time: number): boolean {
+    return [...this.entries.values()].some((entry) =>
+      entry instanceof Folder ? entry.hasWritesAfter(time) : entry.changedAt > time,
+    );
+  }
+
   /** Lists the paths of the files at any depth, each with a leading slash. */
   list(): string[] {
     return [...this.entries].flatMap(([name, entry]) =>

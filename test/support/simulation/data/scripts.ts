@@ -37,6 +37,16 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
   },
   inspect: (files, ...pairs) =>
     pairs.flatMap((path, index) => (index % 2 === 0 ? inspect(files, path, pairs[index + 1] ?? '') : [])),
+  // The times are the counts of writes.
+  start_times: (files, ...folders) =>
+    folders.map((folder) => {
+      const file = files.find(`${folder}/hostname`);
+      if (!file || file instanceof Folder) return files.folder(folder) ? 'never' : 'deleted';
+      return String(file.changedAt);
+    }),
+  changed_since: (files, time, ...paths) => [
+    paths.some((path) => files.folder(path)?.hasWritesAfter(Number(time))) ? 'changed' : 'unchanged',
+  ],
   mark: (files, ...paths) => {
     for (const path of paths) existing(files, posix.dirname(path)).write(posix.basename(path));
     return [];

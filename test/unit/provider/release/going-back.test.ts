@@ -1,4 +1,4 @@
-/** One rule for going back: a service with data that hasn't failed gets no older base image. */
+/** In a rollback, a service with data that hasn't failed gets no older base image. After a failure, its files decide. */
 import { BASES_LABEL } from '../../../../core/swarm/releases/downgrades';
 import { planRollback, releaseBefore } from '../../../../core/swarm/releases/rollback';
 import { limitDowngrades, readRunningStack } from '../../../../operations/release/rollback';
@@ -45,14 +45,18 @@ describe.each<[string, () => [string, string], 'stays' | 'goes back']>([
   ['a database that 0.3.0 has built', () => [built(1), built(2, 'redis:8', ['REDIS_VERSION=8'])], 'stays'],
   ['new code on the same base', () => [built(1, 'php:8'), built(2, 'php:8')], 'goes back'],
 ])('%s', (_, makeImages, result) => {
-  it(`${result} when another service fails`, async () => {
+  it('stays when another service fails, once it has written to its volume', async () => {
     const [old, next] = makeImages();
     await up(old, 'web:1');
-    app.scene.simulation.swarm.workload.brokenImages.add('web:2');
-    await expect(up(next, 'web:2')).rejects.toThrow(
-      result === 'stays' ? 'app_db keeps its new image' : 'version: app_db, app_web',
-    );
-    expect(images()).toEqual([result === 'stays' ? next : old, 'web:1']);
+    const { workload } = app.scene.simulation.swarm;
+    workload.programs = {
+      restartDelay: 5000,
+      start: () => ({}),
+      started: (task) => task.container?.write('/data/table'),
+    };
+    workload.brokenImages.add('web:2');
+    await expect(up(next, 'web:2')).rejects.toThrow('app_db keeps its new image');
+    expect(images()).toEqual([next, 'web:1']);
   });
 
   it(`${result} in a rollback`, async () => {

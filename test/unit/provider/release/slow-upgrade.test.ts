@@ -63,6 +63,11 @@ describe.each([
 
   it('keeps its task if another service fails, which goes back', async () => {
     workload.crashes.set('web:2', 1000);
+    workload.programs = {
+      restartDelay: 5000,
+      start: () => ({}),
+      started: (task) => task.container?.write('/data/table'),
+    };
     expect(await outcomeOf(data.up({ image: 'cloud:2' }))).toMatch(/version: app_web; app_db keeps its new image/);
     expect(statesOf('cloud:2')).toEqual([expect.stringMatching(/starting|running/)]);
   });
@@ -90,7 +95,7 @@ describe.each([
     expect([imageOf(), imageOf('web')]).toEqual(['cloud:1', 'web:1']);
   });
 
-  it('goes back at once if it exits', async () => {
+  it('goes back at once if it exits before it writes', async () => {
     workload.crashes.set('cloud:2', 1000);
     const { outcome, seconds } = await timed(data.up({ image: 'cloud:2' }));
     expect([outcome, imageOf()]).toEqual([expect.stringContaining(BACK), 'cloud:1']);
