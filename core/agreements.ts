@@ -11,6 +11,7 @@ const AGREEMENTS = [
   'SWARM_ALLOW_QUORUM_LOSS',
   'SWARM_ALLOW_VOLUME_LOSS',
   'SWARM_ALLOW_EMPTY_VOLUMES',
+  'SWARM_ALLOW_NEW_PATH',
   'SWARM_ALLOW_SERVICE_LOSS',
   'SWARM_ALLOW_BUILD',
   'SWARM_ALLOW_OLD_PASSWORD',
@@ -42,7 +43,12 @@ export class Agreements {
 
   /** True if services may start without the data of this volume or folder. */
   allowsStartWithout(source: string): boolean {
-    return this.has('SWARM_ALLOW_EMPTY_VOLUMES') || this.namesOf('SWARM_ALLOW_EMPTY_VOLUMES').includes(source);
+    return this.covers('SWARM_ALLOW_EMPTY_VOLUMES', source);
+  }
+
+  /** True if services may get this volume or folder at another path. To give up its data allows that too. */
+  allowsNewPath(source: string): boolean {
+    return this.covers('SWARM_ALLOW_NEW_PATH', source) || this.allowsStartWithout(source);
   }
 
   /** The owner that this run may take a swarm from; undefined if there is none. */
@@ -81,6 +87,10 @@ export class Agreements {
     }
     if (owner !== undefined) variables.unshift(takeFromHint(owner));
     return [...variables, command].join(' ');
+  }
+
+  private covers(agreement: Agreement, name: string): boolean {
+    return this.has(agreement) || this.namesOf(agreement).includes(name);
   }
 
   /** Lists the things to which an agreement is limited, as in `production:shop_data,shop_files`. */

@@ -114,13 +114,6 @@ function describeLeft(loss: LeftData, { record }: Inventory, keys: ReadonlyMap<s
       fix: `stay with ${entry.image.replace(/@.*/, '')} and its settings, or migrate the data (${page('volumes.md#change-a-mount-or-an-image')})`,
     };
   }
-  // With a new path, the same volume is mounted at that path.
-  if (newPath !== undefined) {
-    return {
-      cause: `${service} gets ${placeText(entry)} at ${newPath}, and starts empty if it still looks in ${oldPath}`,
-      fix: `mount it at ${oldPath} again, or tell the program the new path`,
-    };
-  }
   // Another volume of the compose file is mounted at the same path.
   const newKey = newPlace && keys.get(newPlace.source);
   if (newKey && entry.kind === 'volume' && newPlace.source !== entry.source) {

@@ -3,11 +3,9 @@
  * An entry has `isOfImage` if the image names its path, by `VOLUME` or `PGDATA`: the program is known to look there.
  */
 import { repositoryOf } from '../../compose/image';
-import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
-import { canonical, commandOf } from '../services/tasks';
 import { serviceNamed } from '../snapshot';
 import { imageOf } from '../specs';
 import { dataPaths, isDatabaseAt, placeAt, unnamedAbove, useOf, type Workload } from './image-volumes';
@@ -35,7 +33,7 @@ export interface LeftData {
   /**
    * - `mount`: the path gets another volume or folder, or none.
    * - `image`: the program keeps its data at another path.
-   * - `target`: the data is mounted at another path, and a changed setting may tell the program. Only a warning.
+   * - `target`: the data is mounted at another path, which the program may know (volumes/moved-mounts.ts).
    * - `unreadable`: the data is in an unnamed volume that can't be moved now.
    */
   reason: 'mount' | 'image' | 'target' | 'unreadable';
@@ -116,9 +114,9 @@ function findMissingData(task: NextTask, inventory: Inventory): MissingData[] {
   return [...own, ...ofRemoved.filter(({ entry }) => isStillMounted(entry, next))];
 }
 
-/** True if a service starts without some of its data. With the reason `target` it keeps its volume, at another path. */
+/** True if a service starts without some of its data. */
 export function startsEmpty(service: string, losses: readonly Loss[]): boolean {
-  return losses.some(({ entry, reason }) => entry.service === service && reason !== 'target');
+  return losses.some(({ entry }) => entry.service === service);
 }
 
 /** Keeps one loss for each service, volume or folder, and reason. */
@@ -176,9 +174,14 @@ function findLeftData(
 
   if (findsDataAt(entry.path, comparison)) return undefined;
   const loss: LeftData = { entry, nodes, reason: 'mount', place: placeAt(next, entry.path) };
-  // The next image names this path, so its program is certain to look there.
-  if (dataPaths(next).includes(entry.path)) return loss;
-  return unlessHarmless(loss, comparison);
+  const isNamedByImage = dataPaths(next).includes(entry.path);
+  // A database is certain to look at the path that its image names.
+  if (isNamedByImage && isDatabaseAt(next, entry.path)) return loss;
+  // The volume is at a new path: uploads:/uploads becomes uploads:/files.
+  const added = mountedData(next).filter(({ path }) => !entries.some((other) => other.path === path));
+  const moved = added.find((other) => isSamePlace(entry, other));
+  if (moved) return { ...loss, reason: 'target', path: moved.path };
+  return isNamedByImage ? loss : unlessHarmless(loss, added, comparison);
 }
 
 /**
@@ -215,19 +218,14 @@ function findsDataAt(path: string, { next, entry, files, inventory }: Comparison
   return isFilled(place, next.spec, inventory);
 }
 
-/** Judges the change of a mount whose path the image doesn't name, so that the program may use another one. */
-function unlessHarmless(loss: LeftData, comparison: Comparison): LeftData | undefined {
-  const { task, next, running, entry, entries } = comparison;
-  const mounted = mountedData(next);
-  const added = mounted.filter(({ path }) => !entries.some((other) => other.path === path));
-
-  // The old path has no mount, and the volume is at another path: uploads:/uploads becomes uploads:/files.
-  const moved = mounted.find((other) => isSamePlace(entry, other));
-  if (moved && !loss.place) {
-    // The service had data at that other path before, as when it mounted the volume twice, and only drops one mount.
-    if (!added.includes(moved)) return undefined;
-    return movedTarget({ ...loss, path: moved.path }, task.spec, running);
-  }
+/**
+ * Judges the change of a mount whose path the image doesn't name, so that the program may use another one.
+ * @param added the data of the next task at new paths
+ */
+function unlessHarmless(loss: LeftData, added: readonly DataEntry[], comparison: Comparison): LeftData | undefined {
+  const { task, next, entry } = comparison;
+  // The service has mounted the volume twice, and only drops one mount.
+  if (!loss.place && mountedData(next).some((other) => isSamePlace(entry, other))) return undefined;
 
   // Another volume or folder is mounted at the path, or above or below it.
   const nearby = added.find(({ path }) => areNested(path, entry.path));
@@ -237,24 +235,6 @@ function unlessHarmless(loss: LeftData, comparison: Comparison): LeftData | unde
   // The mount is removed. A worker may no longer need the uploads that its web service keeps.
   const isStillUsed = task.others.some((spec) => !isAnyJob(spec) && isStillMounted(entry, { spec }));
   return isStillUsed || isScratch(entry.path) ? undefined : loss;
-}
-
-/**
- * Judges a volume that is mounted at another path. That is a loss if the service keeps its image name and its
- * settings, as nothing then tells the program of the path. Any change of those may tell it, and so only gets a warning.
- */
-function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | undefined): LeftData {
-  const settingsOf = ({ Labels, TaskTemplate: { ContainerSpec: container } }: ServiceSpec): string =>
-    canonical([
-      // The label has the image as it was declared, without the digest that a pull may have changed.
-      Labels?.[IMAGE_LABEL] ?? '',
-      container?.Env?.toSorted().join() ?? '',
-      commandOf({ ContainerSpec: container }),
-      container?.Dir ?? '',
-      container?.Configs?.map(({ ConfigName }) => ConfigName).join() ?? '',
-      container?.Secrets?.map(({ SecretName }) => SecretName).join() ?? '',
-    ]);
-  return running && settingsOf(running) === settingsOf(next) ? loss : { ...loss, reason: 'target' };
 }
 
 /** True if the user calls the files at this path disposable from now on. */

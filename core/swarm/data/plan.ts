@@ -9,6 +9,7 @@ import { findLosses, type Loss, oncePerSource } from './judge';
 import { findNodeStorage } from './node-storage';
 import { keptMounts, withKeptMounts } from './volumes/kept-mounts';
 import { withNodeStorage } from './volumes/marks';
+import type { MovedMount } from './volumes/moved-mounts';
 
 export interface TaskChanges {
   /** All services of the stack afterwards. */
@@ -26,6 +27,8 @@ export interface DataPlan {
   ending: EndingService[];
   /** The data that a service would no longer find. */
   losses: Loss[];
+  /** The volumes and folders that a service gets at another path. */
+  moves: MovedMount[];
 }
 
 interface EndingService {
@@ -56,10 +59,17 @@ export function planData({ specs, touched, nodeId }: TaskChanges, inventory: Inv
       const next = after.find((spec) => spec.Name === Name);
       return { service, carries: planCarries(service, before.get(Name) ?? service.Spec, next, inventory) };
     });
-  const losses = [...touched].flatMap((name) => lossesOf(name, after, ending, inventory));
+  const found = [...touched].flatMap((name) => lossesOf(name, after, ending, inventory));
   // Only missing data has a `node`. Data that is left behind counts whichever node is concerned.
   const isOnOtherNode = (loss: Loss): boolean => nodeId !== undefined && 'node' in loss && loss.node?.ID !== nodeId;
-  return { specs: after, ending, losses: oncePerSource(losses.filter((loss) => !isOnOtherNode(loss))) };
+  const losses: Loss[] = [];
+  const moves: MovedMount[] = [];
+  for (const loss of oncePerSource(found.filter((one) => !isOnOtherNode(one)))) {
+    const { service, source, path } = loss.entry;
+    if (loss.reason === 'target') moves.push({ service, source, from: path, to: loss.path ?? path });
+    else losses.push(loss);
+  }
+  return { specs: after, ending, losses, moves };
 }
 
 /** Returns the running services by name. Touched ones have the kept mounts that they need before their tasks end. */

@@ -46,11 +46,6 @@ export function describeHiddenFiles({ next, path }: InheritedVolume, stack: stri
   };
 }
 
-/** Replicas get volumes of their own, so there is nothing to describe. To be removed with its call in a release's plan. */
-export function describeUnsharedFiles(_next: ServiceSpec, _inventory: unknown): Cause[] {
-  return [];
-}
-
 /** Returns an entry for `mounts` of a stack, such as `'web:/data': source`. */
 function mountLine(spec: ServiceSpec, path: string, kind: 'data' | 'source'): string {
   return `\`'${mountsKey(spec, path)}': ${kind}\``;

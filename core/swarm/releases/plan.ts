@@ -21,10 +21,12 @@ import {
   type StackData,
 } from '../data/refusals';
 import { describeChangingHostname, describeSecondWriter, describeUnmountedRows } from '../data/risks';
-import { describeHiddenFiles, describeUnsharedFiles } from '../data/undecided';
+import { describeHiddenFiles } from '../data/undecided';
 import { keptMounts } from '../data/volumes/kept-mounts';
 import { policyOf } from '../data/volumes/local';
 import { dataVolumes } from '../data/volumes/location';
+import { describeUnconfirmedMoves } from '../data/volumes/moved-mounts';
+import { isForEachReplica } from '../data/volumes/replicas';
 import { defaultHostname, hostnameOf } from '../services/hostnames';
 import { serviceNamed } from '../snapshot';
 import { forceUpdateOf, hasData } from '../specs';
@@ -119,7 +121,11 @@ function rulingsOnData(
     const added = newExternalVolumes(purpose.externalVolumes, data.inventory);
     rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, agreements));
   }
-  if (purpose.kind === 'deployment') rulings.push({ notices: describeAddedMounts(data) });
+  // A rollback needs no confirmation of a path, as it takes the program and its settings back together with the path.
+  if (purpose.kind === 'deployment') {
+    const moved = describeUnconfirmedMoves(data.plan.moves, agreements);
+    rulings.push(moved ? { refusal: { ...attempted, ...moved }, notices: [] } : { notices: describeAddedMounts(data) });
+  }
   return [...rulings, ruleOnSetUps(wanted, data), ruleOnLogins(wanted, databaseLogins)];
 }
 
@@ -131,11 +137,9 @@ function ruleOnRisks(
 ): Ruling {
   const changing = plan.specs.filter(({ Name }) => touched.has(Name));
   const risks = changing.flatMap((spec) => risksOf(spec, inventory));
-  // Only a deployment is refused for these two, as the user settles them in files that a rollback or restart ignores.
-  if (purpose.kind === 'deployment') {
-    risks.push(...changing.flatMap((spec) => describeUnsharedFiles(spec, inventory)));
+  // Only a deployment is refused for this, as the user settles it in files that a rollback or restart ignores.
+  if (purpose.kind === 'deployment')
     risks.push(...hiddenFiles.map((volume) => describeHiddenFiles(volume, inventory.record.stack)));
-  }
   return { refusal: risks.length > 0 ? { ...attempted, ...joinCauses(risks) } : undefined, notices: [] };
 }
 
@@ -151,15 +155,18 @@ function risksOf(spec: ServiceSpec, inventory: Inventory): Cause[] {
   ].filter((risk) => risk !== undefined);
 }
 
-/** Tells the user where each new service keeps the files of its image's `VOLUME`s. */
+/** Tells the user where services keep the files of their images' `VOLUME`s from now on. */
 function describeAddedMounts({ plan, inventory }: StackData): Notice[] {
   const notices: Notice[] = [];
-  for (const spec of plan.specs.filter(({ Name }) => !serviceNamed(Name, inventory))) {
+  for (const spec of plan.specs) {
+    const running = serviceNamed(spec.Name, inventory);
+    const keptPaths = running ? keptMounts(running.Spec).map(({ Target }) => Target) : [];
     for (const mount of keptMounts(spec)) {
       const place = placeOfMount(spec, mount);
-      if (!place) continue;
+      if (!place || keptPaths.includes(mount.Target)) continue;
       const hint = optOutHint({ ...place, service: spec.Name, path: mount.Target }, inventory.record.stack);
-      const text = `${spec.Name} keeps its data at ${mount.Target} in ${placeText(place)}${hint}`;
+      const others = isForEachReplica(mount) ? ', and in a numbered one for each further replica' : '';
+      const text = `${spec.Name} keeps its data at ${mount.Target} in ${placeText(place)}${others}${hint}`;
       notices.push({ level: 'info', text });
     }
   }

@@ -25,6 +25,7 @@ import type { LabelledNodes } from '../../../../core/swarm/data/volumes/labels';
 import { isFolder, localNames, mounts, mountsIn, volumeMounts } from '../../../../core/swarm/data/volumes/local';
 import { liveNodes, nodesText } from '../../../../core/swarm/data/volumes/location';
 import { liveLabel } from '../../../../core/swarm/data/volumes/marks';
+import { warningsOfMoves } from '../../../../core/swarm/data/volumes/moved-mounts';
 import {
   outlineOf,
   runningOutlines,
@@ -75,11 +76,17 @@ export class RenameGuard {
     private readonly stored = new StoredStacks(run.state, run.guests),
   ) {}
 
-  /** Warns in a preview if a new volume replaces an old volume. A preview can't ask the machines which volumes have data. */
+  /**
+   * Warns in a preview if a volume gets another path, or a new volume replaces an old volume. A preview can't ask the
+   * machines which volumes have data.
+   */
   async warn(news: PreviewInputs<StackInputs>, old: StackInputs | undefined, context: OperationContext): Promise<void> {
     const { name, clusterId } = news;
     if (!isResolved(name) || !isResolved(clusterId)) return;
     const oldOutline: StackOutlines = old ? { [name]: outlineOf(name, old.model) } : {};
+    const versions = { before: oldOutline[name] ?? {}, after: this.declared[name] ?? {} };
+    for (const warning of warningsOfMoves(name, versions, getResolved(news.volumes), context.agreements))
+      context.warn(warning);
     const oldVolumes = volumesIn(oldOutline[name]);
     if (volumesIn(this.declared[name]).every((volume) => oldVolumes.includes(volume))) return;
     const storedOutlines = await this.storedBeside({ clusterId, round: getResolved(news.round) }, context).catch(

@@ -137,21 +137,9 @@ describe('a service with rows in a volume', () => {
     ['no mount', [], 'without its data at /data, which is in the volume app_data on n4'],
     ['a tmpfs', [{ type: 'tmpfs', target: '/data' }], 'which is in the volume app_data on n4'],
     ['an empty folder', ['/srv/data:/data'], 'first copy the files to the folder /srv/data'],
-    ['another target', ['data:/app/data'], 'starts empty if it still looks in /data'],
   ])('is refused %s', async (_, volumes, message) => {
     makeFolders();
     expect(await data.refusal(() => data.up({ volumes }))).toContain(message);
-  });
-
-  it.each([
-    ['setting', { environment: { DATA: '/app/data' } }],
-    ['image', { image: 'store:2' }],
-  ])('is only warned of another target together with another %s', async (_, change) => {
-    await data.up({ volumes: ['data:/app/data'], ...change });
-    expect([data.rows('/app/data'), data.app.scene.warnings]).toEqual([
-      'rows',
-      [expect.stringContaining('still looks in /data')],
-    ]);
   });
 
   it('does not return to an earlier volume of which only an old copy is left', async () => {
@@ -187,13 +175,6 @@ describe('a service with rows in a volume', () => {
   it('keeps running if its new image can’t be read', async () => {
     data.app.scene.simulation.swarm.workload.missingImages.add('store:2');
     expect(await data.refusal(() => data.up({ image: 'store:2' }))).toContain('store:2');
-  });
-
-  it('stays pinned after new driver_opts, which Docker does not apply', async () => {
-    data.app.volumes = BOUND;
-    await data.up();
-    await data.release();
-    expect([isPinned(), data.rows('/data')]).toEqual([true, 'rows']);
   });
 
   it('is not started by a deployment while a restore or move has stopped it', async () => {

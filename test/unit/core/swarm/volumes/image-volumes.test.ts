@@ -141,9 +141,7 @@ describe('any PostgreSQL with any mounts', () => {
           specs: [spec = next.spec],
           losses,
         } = plan(next);
-        expect(losses.some(({ reason }) => reason !== 'target') || isSamePlace(rows, rowsOf({ ...next, spec }))).toBe(
-          true,
-        );
+        expect(losses.length > 0 || isSamePlace(rows, rowsOf({ ...next, spec }))).toBe(true);
       }),
       { seed: 80, numRuns: 1000 },
     );
