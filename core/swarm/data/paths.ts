@@ -11,11 +11,6 @@ export function areNested(one: string, other: string): boolean {
   return isWithin(one, other) || isWithin(other, one);
 }
 
-/** True for a folder with installed or built code, whose files must change with the image. */
-export function holdsCode(path: string): boolean {
-  return /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(path);
-}
-
 /** Matches /dev, /proc, /sys, /tmp, /run, /var/tmp, /var/run and /var/log, and all below them. */
 const TRANSIENT = /^\/(dev|proc|sys|(var\/)?(tmp|run)|var\/log)(\/|$)/;
 

@@ -14,7 +14,6 @@ import { contextPaths, dockerfilePath } from '../../../../core/docker/build/buil
 import { copiesOf } from '../../../../core/docker/build/dockerfile';
 import { readSource } from '../../../../core/read-text';
 import { grouped } from '../../../../core/records';
-import { holdsCode } from '../../../../core/swarm/data/paths';
 import { isIgnored } from '../../init/gitignore';
 
 /** A path that services mount. */
@@ -125,9 +124,9 @@ function classifyFile(file: string, isWritable: boolean): Classification {
 function classifyUnnamedVolume(service: Cursor, { mount }: PathMount): Classification {
   const deploy = service.at('deploy');
   const isSingle = [service.at('scale'), deploy.at('replicas')].every((count) => (count.plain() ?? '1') === '1');
-  // A volume such as /app/node_modules only keeps mounted sources from hiding that folder of the image. Its files must
-  // change with the image.
-  const hasCode = holdsCode(mount.target);
+  // A volume such as /app/vendor may only keep mounted sources from hiding that folder of the image. With `data`, a
+  // release would no longer check whether it hides the code of a new image.
+  const hasCode = /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(mount.target);
   const needsNamedVolume = isSingle && !deploy.at('mode').present && !hasCode && !mount.read_only;
   return { kind: needsNamedVolume ? 'data' : undefined, reason: 'it is a volume' };
 }
