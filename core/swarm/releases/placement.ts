@@ -16,6 +16,7 @@ import { isFolder, localNames, volumeMounts, volumesText } from '../data/volumes
 import { nodesText, reasonToWait, type StatefulService, statefulServices } from '../data/volumes/location';
 import { pinOf, placedLike } from '../data/volumes/marks';
 import { describeContradictions, describePinRefusal } from '../data/volumes/pin-refusals';
+import { isForEachReplica } from '../data/volumes/replicas';
 import {
   type Copies,
   needsCopies,
@@ -222,7 +223,9 @@ function placeRollback(wanted: WantedRelease, seen: Seen): PlacementDecision {
   // lacks.
   const specs = placement.specs.map((spec) => {
     const withMounts = seen.data?.plan.specs.find(({ Name }) => Name === spec.Name) ?? spec;
-    return withKeptMounts(spec, keptMounts(withMounts));
+    // A rollback chooses no node, and replicas only find their volumes on one node. They wait for the next deployment.
+    const needsNode = !pinOf(spec) && keptMounts(withMounts).some(isForEachReplica);
+    return needsNode ? spec : withKeptMounts(spec, keptMounts(withMounts));
   });
   const nodes = withNodeLabels(swarm.nodes, pinLabelsOf(placement.held));
   const shortages = shortagesOf(specs, { services: swarm.services, networkNames: seen.networkNames, nodes });

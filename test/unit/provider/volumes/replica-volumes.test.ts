@@ -1,6 +1,7 @@
 /** The `VOLUME`s of images with several replicas, on a simulated swarm. Files are read as each replica sees them. */
 import { setTimeout } from 'node:timers/promises';
 import { pinOf } from '../../../../core/swarm/data/volumes/marks';
+import { startsNoTasks } from '../../../../core/swarm/services/stop-for-update';
 import { finishCopy } from '../../../../operations/data/copy';
 import type * as copy from '../../../../operations/data/copy';
 import type * as dataFiles from '../../../../operations/data/files';
@@ -149,6 +150,15 @@ it('gives a second replica of a database its own volume, and leaves the first on
   expect(containers().map((container) => container.read('/data/table'))).toEqual(['rows', undefined]);
 });
 
+it('stops a single replica before a second one starts, as it may run in any slot', async () => {
+  data.addImage('shop:1', [PATH]);
+  await data.up({ image: 'shop:1' });
+  const updates = jest.spyOn(data.app.scene.simulation.swarm.workload, 'update');
+  await data.up(replicas(2));
+  const [first] = updates.mock.calls.map(([, next]) => next);
+  expect([first && startsNoTasks(first), data.app.tasks().length]).toEqual([true, 2]);
+});
+
 it('leaves the files with their nodes if each node runs one replica', async () => {
   data.addImage('shop:1', [PATH]);
   const placement = { constraints: ['node.role == worker'], max_replicas_per_node: 1 };
@@ -178,10 +188,16 @@ it('neither pins nor pauses replicas for the system’s folders and installed pa
 
 describe('three replicas on two nodes, which an earlier version has started with unnamed volumes', () => {
   const ALL = ['one', 'two', 'three'];
+  const drainAndReturn = async (): Promise<void> => {
+    expect(await data.app.setWorkers({ n4: { availability: 'drain' }, n5: {} })).toBe('');
+    expect(await data.app.setWorkers({ n4: {}, n5: {} })).toBe('');
+    await data.up();
+  };
 
   beforeEach(async () => {
     data.addImage('shop:1', []);
     await data.release({ image: 'shop:1', ports: ['80:80'], ...replicas(3) });
+    await data.release();
     data.addImage('shop:1', [PATH]);
     await reboot();
     await data.app.unpin();
@@ -206,6 +222,8 @@ describe('three replicas on two nodes, which an earlier version has started with
           .then(reboot)
           .then(() => data.restart()),
     ],
+    ['a rollback', () => data.rollBack(1)],
+    ['a drain', drainAndReturn],
     ['the removal of their stack', () => data.app.run.down().then(() => data.up())],
     ['a scale-down', () => data.up(replicas(1)).then(() => data.up(replicas(3)))],
   ])('each get their files, on one node, by %s', async (_, step) => {
@@ -227,6 +245,14 @@ describe('three replicas on two nodes, which an earlier version has started with
       expect(new Set(data.rowsOnDisks)).toEqual(new Set(ALL));
     }
     expect([files(), await data.status()]).toEqual([ALL, '']);
+  });
+
+  it('get their volumes on one node, although a rollback came before they had files', async () => {
+    await reboot();
+    await data.rollBack(1);
+    write(...ALL);
+    await data.release();
+    expect([files(), new Set(data.app.runsOn()).size]).toEqual([ALL, 1]);
   });
 
   it('are not replaced while one of their nodes does not answer', async () => {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import type { ServiceSpec } from '../../../../../core/docker/types';
+import type { ApiListedContainer, ServiceSpec } from '../../../../../core/docker/types';
 import {
   keepImageVolumes,
   placeAt,
@@ -12,6 +12,7 @@ import { isSamePlace, nameOfPlace, pathsToInspect, type PathState } from '../../
 import { planData } from '../../../../../core/swarm/data/plan';
 import { fingerprintService } from '../../../../../core/swarm/releases/fingerprint';
 import { keptMounts } from '../../../../../core/swarm/data/volumes/kept-mounts';
+import { volumeMounts } from '../../../../../core/swarm/data/volumes/local';
 import { withoutMarks } from '../../../../../core/swarm/data/volumes/marks';
 import { volumeNamed } from '../../../../support/simulation/data/volumes';
 import { POPULAR_IMAGES } from '../../../../support/stacks/popular-images';
@@ -79,6 +80,54 @@ it('uses a volume of its own on an engine without subpaths, and beside a twin', 
   const old = { ...node, Description: { ...node.Description, Engine: { EngineVersion: '20.10.24' } } };
   for (const more of [{ nodes: [old] }, { specs: [workload('postgres:17', mounts, {}, 'app_y').spec] }])
     expect(placesOf(kept(workload('postgres:17', mounts), more))).toEqual(['app_folder-x-var-lib-postgresql-data']);
+});
+
+it('gives each replica the same volume of its own, however the service is scaled', async () => {
+  await fc.assert(
+    fc.property(fc.array(fc.integer({ min: 0, max: 12 }), { minLength: 1 }), (counts) => {
+      let before: ServiceSpec | undefined;
+      for (const Replicas of counts) {
+        const one = workload('redis:7');
+        before = keepImageVolumes(
+          { ...one, spec: { ...one.spec, Mode: { Replicated: { Replicas } } } },
+          before,
+          around,
+        );
+        const others = Array.from({ length: Replicas - 1 }, (_, index) => `app_folder-x-data.${index + 2}`);
+        expect(volumeMounts(before).map(({ volume }) => volume)).toEqual(['app_folder-x-data', ...others]);
+      }
+    }),
+    { seed: 80, numRuns: 100 },
+  );
+});
+
+it('carries the files of the slots 1 and 3 to the replicas 1 and 2', () => {
+  const one = workload('redis:7');
+  const spec = { ...one.spec, Mode: { Replicated: { Replicas: 2 } } };
+  const service = { ...using('app_x', []), Spec: spec };
+  const unnamed = (slot: number): string => String(slot).repeat(64);
+  const containers = [1, 3].map((slot) => ({
+    Id: String(slot),
+    State: 'running',
+    Created: slot,
+    Labels: { 'com.docker.swarm.service.name': 'app_x', 'com.docker.swarm.task.name': `app_x.${slot}.id` },
+    Mounts: [{ Name: unnamed(slot), Destination: '/data' }],
+  })) as unknown as ApiListedContainer[];
+  const inventory: Inventory = {
+    nodes: [node],
+    services: [service],
+    tasks: [aTask(service, { node: 'a' })],
+    record: { stack: 'app', entries: [] },
+    images: new Map([['redis:7', { volumes: ['/data'], variables: [] }]]),
+    disks: new Map([
+      [node.ID, { volumes: [1, 3].map((slot) => volumeNamed(unnamed(slot))), containers, paths: new Map() }],
+    ]),
+  };
+  const [ending] = planData({ specs: [spec], touched: new Set(['app_x']) }, inventory).ending;
+  expect(ending?.carries.map(({ source, place }) => [source, place.source])).toEqual([
+    [unnamed(1), 'app_folder-x-data'],
+    [unnamed(3), 'app_folder-x-data.2'],
+  ]);
 });
 
 describe('any PostgreSQL with any mounts', () => {
