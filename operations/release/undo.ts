@@ -80,7 +80,7 @@ export async function undoDeployment(
       .filter(({ Spec }) => isScheduled(Spec))
       .map(({ ID }) => updated.get(ID))
       .filter((previous) => previous !== undefined);
-    const slow = slowToRevert(plan, services, updated);
+    const slow = slowToRevert(plan, services);
     const earlierTaskIds = new Set(tasks.map(({ ID }) => ID));
     // Only wait for services that ran before the deployment: the rollback won't repair the others.
     const working = workingIn(found);
@@ -148,20 +148,14 @@ function runOf(job: ApiService, tasks: readonly ApiTask[]): string[] {
  * rollback would start the old version before the new one has stopped, or would restore a stopped spec. Also includes
  * services that are stopped now: they get their previous spec if they go back, and otherwise their present one.
  */
-function slowToRevert(
-  { reverted, discarded, stopped }: SafeUndo,
-  services: readonly ApiService[],
-  updated: FailedDeployment['updated'],
-): ServiceSpec[] {
+function slowToRevert({ reverted, discarded, stopped }: SafeUndo, services: readonly ApiService[]): ServiceSpec[] {
   return services.flatMap((service) => {
-    const { ID, Spec, PreviousSpec } = service;
-    if (stopped.includes(service)) {
-      if (discarded.includes(service)) return [];
-      return reverted.includes(service) ? (updated.get(ID) ?? []) : [Spec];
-    }
+    const { Spec, PreviousSpec } = service;
     if (isStoppedForUpdate(Spec)) return [withoutUpdateStop(Spec)];
-    if (!PreviousSpec || !reverted.includes(service)) return [];
-    return mustStopToReturn(service) ? [withoutUpdateStop(PreviousSpec)] : [];
+    const isStopped = stopped.includes(service);
+    if (PreviousSpec && reverted.includes(service))
+      return isStopped || mustStopToReturn(service) ? [withoutUpdateStop(PreviousSpec)] : [];
+    return isStopped && !discarded.includes(service) ? [Spec] : [];
   });
 }
 
