@@ -67,8 +67,10 @@ export async function observe(
   ]);
   // These questions come second: the data decides which nodes may get tasks, and so which nodes are asked.
   const known = { swarm, networkNames, touched, data: guard };
+  const starts = startsOf(request, known);
+  await guard?.findOtherUsers(starts, request.declaredStacks);
   const [missingPaths, listed, allDisks, databaseLogins] = await Promise.all([
-    readMissingPaths(startsOf(request, known), nodeAccess),
+    readMissingPaths(starts, nodeAccess),
     readCopies(request, known, nodeAccess),
     readDisksForExternalVolumes(request, guard, nodeAccess),
     tryLogins(request, guard, nodeAccess),

@@ -55,6 +55,8 @@ export interface ReleaseRequest extends WantedRelease {
   routes?: readonly SiteRoute[];
   /** Ids of the ports that need not answer, unless they do before the release. Default: none. */
   optionalPorts?: readonly string[];
+  /** Names of the run's stacks. They may share files with this one, even before their first release. Default: none. */
+  declaredStacks?: readonly string[];
 }
 
 /** A release that has passed. */

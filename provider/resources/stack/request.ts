@@ -14,7 +14,7 @@ import { isHttpsStack } from '../../../core/https/sites';
 import { recordsAmong } from '../../../core/swarm/data/record';
 import { pinOf } from '../../../core/swarm/data/volumes/marks';
 import { outlineOf, volumesIn } from '../../../core/swarm/data/volumes/outline';
-import { withGuestLabel } from '../../../core/swarm/guests';
+import { withCreatorLabels, withGuestLabel } from '../../../core/swarm/guests';
 import { fingerprintNetwork, isSame } from '../../../core/swarm/releases/fingerprint';
 import { currentRelease, historyOfStack } from '../../../core/swarm/releases/history';
 import { servicesToRebalance, servicesWithData } from '../../../core/swarm/releases/rebalance';
@@ -82,7 +82,8 @@ export async function requestOf(
   const completeSpecs = Object.entries(serviceSpecs(model, name, ids)).map(([service, declared]) => {
     const spec = run.environment.allowsKeepalive ? withKeepalive(declared) : declared;
     const complete = withImage(runningOnce(limitLogs(spec, runningStack)), images.get(service));
-    return withHostname(withGuestLabel(complete, run.access.guest), deployment.stableHostnames, swarm);
+    const labelled = withCreatorLabels(withGuestLabel(complete, run.access.guest), swarm.configs);
+    return withHostname(labelled, deployment.stableHostnames, swarm);
   });
   const interim = interimPlanOf(completeSpecs, { found: runningStack, current }, swarm, run);
   const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
@@ -123,6 +124,7 @@ export async function requestOf(
     networks: { ...networksOf(model, name), limitSeconds },
     spared: interim.services,
     upgradable: isHttpsStack(name) ? [] : withoutRollbackSetting.map(([service]) => inSwarm(service)),
+    declaredStacks: Object.keys(run.stacks.outlinesSoFar),
     routes: run.firstContact.declaredRoutes,
     optionalPorts: optionalPorts(servicePorts(name, model), deployment.portRules, current),
     interim,
