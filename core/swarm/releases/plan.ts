@@ -104,7 +104,7 @@ export function startsOf(
   const all = [...(data?.plan.specs ?? []), ...swarm.services.map(({ Spec }) => Spec)];
   const staysWithData = (spec: ServiceSpec): boolean =>
     data !== undefined &&
-    dataVolumes(spec, all).some((name) => policyOf(name, data.inventory.record.policies) === 'pinned');
+    dataVolumes(spec, all).some((name) => policyOf(name, data.inventory.record.policies) !== 'disposable');
   return starting.flatMap((spec) => startOf(spec, swarm, staysWithData(spec)));
 }
 
