@@ -133,9 +133,12 @@ export function nextGuestRecord(declared: Omit<GuestRecord, 'formerStacks'>, ear
   // A guest that becomes temporary forgets its former stacks, so that their volumes aren't deleted with it.
   const becomesTemporary = declared.isTemporary && !earlier?.isTemporary;
   const past = becomesTemporary ? undefined : earlier;
+  // A temporary guest labels its volumes from its first run on, or never.
+  const labelsVolumes = declared.isTemporary && (past ? past.labelsVolumes : true);
   const pastStacks = new Set([...(past?.stacks ?? []), ...(past?.formerStacks ?? [])]);
   return {
     ...declared,
+    ...(labelsVolumes && { labelsVolumes }),
     formerStacks: [...pastStacks].filter((stack) => !declared.stacks.includes(stack)).sort(),
     repositories: [...new Set([...declared.repositories, ...(earlier?.repositories ?? [])])].sort(),
   };

@@ -1,15 +1,16 @@
 /**
- * Decides what is cleaned up on the nodes after the services of a guest's application were removed. Volumes and images
- * are only deleted for a temporary application, and whatever another stack or application may need stays.
+ * Decides what is cleaned up on the nodes after the services of a guest's application were removed. Only a temporary
+ * application loses volumes and images: the volumes that it has created (./volume-holders.ts), and the images that it has
+ * had built. Whatever another stack or application may need stays.
  */
 import { repositoryOf } from '../../compose/image';
 import { STACK_LABEL } from '../../compose/objects';
 import type { ApiListedContainer, ApiListedImage, ApiNode, ApiService, ApiVolume } from '../../docker/types';
-import { HTTPS_STACK } from '../../https/sites';
 import { type GuestRecord, isSameApplication, stacksEverOf } from '../guests';
 import { stackOf } from '../specs';
 import type { DataRecord } from './record';
 import { ANCHOR_LABEL } from './unnamed';
+import { isCreatedBy } from './volume-holders';
 import { volumeMounts } from './volumes/local';
 import { isLabelOfStack, isLabelOfVolume } from './volumes/marks';
 
@@ -21,11 +22,12 @@ export interface Remains {
 }
 
 export interface Leftovers {
+  record: GuestRecord;
   /** The stacks that nobody runs or declares any more. */
   stacks: string[];
   /** The stacks whose volumes are deleted. */
   deletedStacks: string[];
-  /** Names of the volumes that other stacks mount or have recorded. They stay even with a deleted stack's label. */
+  /** Names of the volumes that other stacks mount or have recorded. They stay whoever has created them. */
   usedVolumes: string[];
   /** The repositories whose unused images are deleted. */
   repositories: readonly string[];
@@ -39,7 +41,7 @@ export function leftoversOf(record: GuestRecord, { services, guests, dataRecords
     ...otherApplications.flatMap((other) => other.stacks),
   ];
   const stacks = stacksEverOf(record).filter((stack) => !stacksInUse.includes(stack));
-  if (!record.isTemporary) return { stacks, deletedStacks: [], usedVolumes: [], repositories: [] };
+  if (!record.isTemporary) return { record, stacks, deletedStacks: [], usedVolumes: [], repositories: [] };
   // A stack keeps its volumes if another application has had a stack of that name, as they may have its data.
   const deletedStacks = stacks.filter(
     (stack) => !otherApplications.some(({ formerStacks }) => formerStacks.includes(stack)),
@@ -47,7 +49,7 @@ export function leftoversOf(record: GuestRecord, { services, guests, dataRecords
   const mounted = services.flatMap(({ Spec }) => volumeMounts(Spec)).map(({ volume }) => volume);
   const recorded = dataRecords.filter(({ stack }) => !stacks.includes(stack)).flatMap(({ entries }) => entries);
   const usedVolumes = [...mounted, ...recorded.map(({ source }) => source)];
-  return { stacks, deletedStacks, usedVolumes, repositories: record.repositories };
+  return { record, stacks, deletedStacks, usedVolumes, repositories: record.repositories };
 }
 
 /**
@@ -58,12 +60,10 @@ export function isLeftContainer({ Labels }: ApiListedContainer, { deletedStacks 
   return deletedStacks.some((stack) => Labels?.[STACK_LABEL] === stack || Labels?.[ANCHOR_LABEL] === stack);
 }
 
-/** True for a volume to remove: it has the label of a deleted stack, and no other stack uses it. */
-export function isLeftVolume({ Name, Labels }: ApiVolume, { deletedStacks, usedVolumes }: Leftovers): boolean {
-  // The volumes of the HTTPS proxies always stay. One may have a guest's label, as Docker labels a volume after the
-  // first service that mounts it, and the service for a guest's routes mounts them too.
-  if (Name.startsWith(`${HTTPS_STACK}_`) || usedVolumes.includes(Name)) return false;
-  return deletedStacks.some((stack) => Labels?.[STACK_LABEL] === stack);
+/** True for a volume to remove: the application has created it for a deleted stack, and no other stack uses it. */
+export function isLeftVolume(volume: ApiVolume, { record, deletedStacks, usedVolumes }: Leftovers): boolean {
+  if (!isCreatedBy(volume, record) || usedVolumes.includes(volume.Name)) return false;
+  return deletedStacks.includes(stackOf(volume) ?? '');
 }
 
 /** Lists the tags to remove from a node. @param needed the images of all services and kept releases */

@@ -12,7 +12,7 @@ import { changeUnfinishedDeployment } from '../../../operations/release/unfinish
 import type * as simulatedTime from '../../support/simulated-time';
 import { volumeNamed } from '../../support/simulation/data/volumes';
 import { type Scene } from '../../support/simulation/scene';
-import { StackRun } from '../../support/simulation/stack-run';
+import { changeByHand, StackRun } from '../../support/simulation/stack-run';
 import { database, on, VolumeScene } from '../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
@@ -147,9 +147,11 @@ describe('removal', () => {
   it('a volume and an image that somebody else uses stay', async () => {
     await declare();
     await deploy({ db: database(), web: built('1') });
-    app.volumes = { data: { external: true, name: 'pr-1_data' } };
-    app.services = { reader: { ...database({ replicas: 0 }), volumes: ['data:/data:ro'] }, web: built('1') };
+    app.services = { reader: database({ replicas: 0 }, { volumes: [] }), web: built('1') };
     await app.up();
+    changeByHand(scene, 'app_reader', ({ TaskTemplate: { ContainerSpec = {} } }) =>
+      Object.assign(ContainerSpec, { Mounts: [{ Type: 'volume', Source: 'pr-1_data', Target: '/data' }] }),
+    );
     await remove();
     expect(app.copies('pr-1_data')).toHaveLength(1);
     expect(scene.simulation.machine('n5').images).toContain(`${REPOSITORY}:1`);
