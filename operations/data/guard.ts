@@ -15,6 +15,7 @@ import { type Cause } from '../../core/swarm/cause';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
 import { hasPassedCheck, isLossAgreed } from '../../core/swarm/data/next-record';
+import { sharesFiles } from '../../core/swarm/data/other-writers';
 import { type DataPlan, planData, type TaskChanges } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
 import { type AttemptedChange, ruleOnData, type Ruling, type StackData } from '../../core/swarm/data/refusals';
@@ -266,7 +267,7 @@ export class DataGuard implements StackData {
    */
   private async isWithoutData(): Promise<boolean> {
     const { inventory, plan, access } = this;
-    if (inventory.record.entries.length > 0) return false;
+    if (inventory.record.entries.length > 0 || sharesFiles(inventory.record)) return false;
     // The nodes have to learn of disposable volumes too, or they would back them up.
     const specs = [...inventory.services.map(({ Spec }) => Spec), ...plan.specs];
     if (specs.some((spec) => volumeMounts(spec).length > 0)) return false;

@@ -4,6 +4,7 @@ import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { type Inventory, nodesOf, workloadOf } from '../../core/swarm/data/inventory';
 import { missingData } from '../../core/swarm/data/missing';
 import { entriesToRecord } from '../../core/swarm/data/next-record';
+import { sharesFiles } from '../../core/swarm/data/other-writers';
 import { markerOn, markersOf } from '../../core/swarm/data/places';
 import {
   DATA_LABEL,
@@ -114,7 +115,7 @@ export async function recordData(
   // A stack with unnamed volumes needs a record even without entries: it tells commands which ones are disposable.
   const hasUnnamed = services.some(({ Spec }) => hasLastingVolumes(workloadOf(Spec, inventory)));
   const backupNotes = await updateBackupNotes(record, records.get(old.stack)?.backupNotes, inventory, reader);
-  const isNeeded = record.entries.length > 0 || hasUnnamed || backupNotes !== undefined;
+  const isNeeded = record.entries.length > 0 || hasUnnamed || backupNotes !== undefined || sharesFiles(record);
   await storeRecord(old.stack, isNeeded ? { ...record, backupNotes } : undefined, onManager, signal);
   return { ...inventory, record };
 }

@@ -15,8 +15,8 @@ import { placeText } from './describe';
 import { placeOfMount } from './image-volumes';
 import { areNested, isOfSystem, isWithin } from './paths';
 import { boundFolder, copiesOf, type Disk, type Disks, type Place, shareOf } from './places';
+import type { DataRecord } from './record';
 import { isUp, SERVICE_LABEL } from './unnamed';
-import { policyLine } from './volumes/advice';
 import { mountsIn } from './volumes/local';
 
 /** A running container that writes to files of a starting service. */
@@ -123,16 +123,28 @@ function locationsOf(place: Place, nodeId: string, disk: Disk | undefined): Loca
   });
 }
 
-/** Describes all writers at once, so that one refusal has every command and every line to add. */
+/**
+ * True if the user shares any volume or folder with other writers. A rollback or restart learns that from the record, so
+ * even a stack without entries needs one, such as a global service with a folder.
+ */
+export function sharesFiles({ policies = {} }: DataRecord): boolean {
+  return Object.values(policies).includes('shared');
+}
+
+/** Describes all writers at once, so that one refusal has every command, and the whole line to add. */
 export function describeWriters(writers: readonly Writer[]): Cause {
   const { cause, fix } = joinCauses(writers.map(describeWriter));
-  const lines = new Set(writers.map(({ place }) => policyLine(place.source, 'shared')));
-  return { cause, fix: `${fix}; or, if both are meant to write there, set ${[...lines].join(' and ')}, and run up` };
+  const sources = [...new Set(writers.map(({ place }) => place.source))].sort();
+  const entries = sources.map((source) => `${/^[\w./-]+$/.test(source) ? source : JSON.stringify(source)}: shared`);
+  const line = `\`volumes: { ${entries.join(', ')} }\``;
+  return { cause, fix: `${fix}; or, if both are meant to write there, set ${line}, and run up` };
 }
 
 function describeWriter({ spec, place, node, container, service }: Writer): Cause {
   const name = printable(container.Names[0]?.slice(1) ?? container.Id);
-  const cause = `${spec.Name} would start on ${placeText(place)}, which the container ${name} on ${nameOf(node)} writes to`;
+  const guest = service && guestOf(service.Spec);
+  const writer = guest === undefined ? name : `${name} of the guest ${printable(guest)}`;
+  const cause = `${spec.Name} would start on ${placeText(place)}, which the container ${writer} on ${nameOf(node)} writes to`;
   if (!service) {
     // A container with `restart: always` that is only stopped starts again with Docker, as after a reboot.
     const command = `docker update --restart=no ${name} && docker stop ${name}`;
@@ -140,10 +152,6 @@ function describeWriter({ spec, place, node, container, service }: Writer): Caus
   }
   // Swarm would replace a stopped container. Only a replicated service can be scaled.
   const { Name, Mode } = service.Spec;
-  const guest = guestOf(service.Spec);
   const command = Mode.Replicated ? `docker service scale ${Name}=0` : `docker service rm ${Name}`;
-  return {
-    cause: guest === undefined ? cause : `${cause} for the guest ${printable(guest)}`,
-    fix: `to stop ${Name}, run as root on a manager: \`${command}\``,
-  };
+  return { cause, fix: `to stop ${Name}, run as root on a manager: \`${command}\`` };
 }

@@ -13,6 +13,7 @@ import { nodesRunning, type Start } from '../releases/starts';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
 import { judgeConvergence } from '../services/rollout/convergence';
+import { startsNoTasks } from '../services/stop-for-update';
 import { isWanted } from '../services/tasks';
 import type { SwarmSnapshot } from '../snapshot';
 
@@ -43,6 +44,17 @@ export function startsOfDrain(snapshot: SwarmSnapshot, nodeId: string, leaving: 
     const nodes = fittingNodes(spec, targets);
     return nodes.length > 0 ? { spec, nodes, stopsOn } : [];
   });
+}
+
+/** Lists the services that start on a drained node once it takes tasks again, as it has their data. */
+export function startsAfterDrain(snapshot: SwarmSnapshot, nodeId: string): Start[] {
+  const starts: Start[] = [];
+  for (const { service, nodes } of statefulServices(snapshot)) {
+    const spec = service.Spec;
+    const node = nodes.find(({ ID }) => ID === nodeId);
+    if (node && !isAnyJob(spec) && !startsNoTasks(spec)) starts.push({ spec, nodes: [node], stopsOn: [] });
+  }
+  return starts;
 }
 
 /** True if draining these nodes takes a service down: it runs only on them, and can't move. */

@@ -1,6 +1,7 @@
 /** Updates a node: labels, role, availability, or its membership after the machine was down or replaced. */
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
+import { startsAfterDrain } from '../../../core/swarm/membership/drain';
 import { missingManagers, planUpdate } from '../../../core/swarm/membership/plan';
 import { isReady } from '../../../core/swarm/nodes';
 import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
@@ -9,6 +10,7 @@ import { waitReady, withManagersMutex } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { guardNode } from '../../../operations/data/guard';
+import { assertNoOtherWriters } from '../../../operations/data/other-users';
 import { pinForDrain, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
 import { copyBuiltImagesTo } from '../../../operations/update/activation';
 import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations/update/stuck';
@@ -83,6 +85,14 @@ export async function changeMember(
     await checkMovedTasks();
   } else {
     // A drain ends, and with it the temporary pins of the services that have data on the node.
+    const swarm = await readSwarm(onManager, context);
+    const policies = run.environment.declaration?.volumePolicies;
+    await assertNoOtherWriters(
+      { starts: startsAfterDrain(swarm, nodeId), swarm, policies },
+      attempted,
+      access,
+      context,
+    );
     await guardNode({ nodeId, attempted }, access, context, () => apply(inputs));
     await removeTemporaryPins(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
   }
