@@ -121,12 +121,15 @@ function rulingsOnData(
     const added = newExternalVolumes(purpose.externalVolumes, data.inventory);
     rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, agreements));
   }
-  // A rollback needs no confirmation of a path, as it takes the program and its settings back together with the path.
-  if (purpose.kind === 'deployment') {
-    const moved = describeUnconfirmedMoves(data.plan.moves, agreements);
-    rulings.push(moved ? { refusal: { ...attempted, ...moved }, notices: [] } : { notices: describeAddedMounts(data) });
-  }
-  return [...rulings, ruleOnSetUps(wanted, data), ruleOnLogins(wanted, databaseLogins)];
+  if (purpose.kind === 'deployment') rulings.push({ notices: describeAddedMounts(data) });
+  return [...rulings, ruleOnSetUps(wanted, data), ruleOnLogins(wanted, databaseLogins), ruleOnMoves(wanted, data)];
+}
+
+/** Refuses a deployment that gives a volume another path, until the user confirms it. */
+function ruleOnMoves({ purpose, attempted, agreements }: WantedRelease, { plan }: StackData): Ruling {
+  // A rollback takes the program and its settings back together with the path.
+  const moved = purpose.kind === 'deployment' ? describeUnconfirmedMoves(plan.moves, agreements) : undefined;
+  return { refusal: moved && { ...attempted, ...moved }, notices: [] };
 }
 
 /** Refuses a release whose settings would lose or damage data. A service is only judged when it changes. */
