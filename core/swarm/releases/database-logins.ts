@@ -1,11 +1,11 @@
 /**
  * Finds the logins that differ between two versions of a database's service, such as a new `POSTGRES_PASSWORD`. The
- * images of PostgreSQL, MariaDB and MySQL only create logins on an empty volume. So an existing database keeps the old
- * password, while its clients use the new one.
+ * images of PostgreSQL, MariaDB, MySQL, MongoDB and RabbitMQ only create logins on an empty volume. So an existing
+ * database keeps the old password, while its clients use the new one.
  */
 import { posix } from 'node:path';
 
-export type DatabaseKind = 'postgres' | 'mysql';
+export type DatabaseKind = 'postgres' | 'mysql' | 'mongodb' | 'rabbitmq';
 
 /** One version of a service. */
 export interface LoginSettings {
@@ -35,7 +35,8 @@ interface Login {
 
 export interface ChangedLogin {
   kind: DatabaseKind;
-  before: Login;
+  /** Lacks the parts that the running version doesn't set. */
+  before: Partial<Login>;
   after: Login;
 }
 
@@ -47,28 +48,39 @@ interface LoginVariables {
   defaultUser?: string;
 }
 
-/** Source: docker-entrypoint.sh of the official images. Each variable also has a form with `_FILE`. */
+/**
+ * Source: docker-entrypoint.sh of the official images; RabbitMQ reads its variables itself. Each variable also has a
+ * form with `_FILE`, which RabbitMQ's image has dropped in 3.9.
+ */
 const LOGINS: readonly LoginVariables[] = [
   { kind: 'postgres', users: ['POSTGRES_USER'], passwords: ['POSTGRES_PASSWORD'], defaultUser: 'postgres' },
   { kind: 'mysql', users: ['MARIADB_USER', 'MYSQL_USER'], passwords: ['MARIADB_PASSWORD', 'MYSQL_PASSWORD'] },
   { kind: 'mysql', users: [], passwords: ['MARIADB_ROOT_PASSWORD', 'MYSQL_ROOT_PASSWORD'], defaultUser: 'root' },
+  { kind: 'mongodb', users: ['MONGO_INITDB_ROOT_USERNAME'], passwords: ['MONGO_INITDB_ROOT_PASSWORD'] },
+  { kind: 'rabbitmq', users: ['RABBITMQ_DEFAULT_USER'], passwords: ['RABBITMQ_DEFAULT_PASS'], defaultUser: 'guest' },
 ];
 
-/** Lists the logins that both versions have, with another user or password. */
+/** True for the folder in which RabbitMQ keeps its users. */
+export function isRabbitFolder(path: string): boolean {
+  return /^\/var\/lib\/rabbitmq(\/|$)/.test(path);
+}
+
+/** Lists the logins of the next version that are new, or have another user or password. */
 export function changedLogins(old: LoginSettings, next: LoginSettings): ChangedLogin[] {
   const changed: ChangedLogin[] = [];
   for (const variables of LOGINS) {
-    const [before, after] = [loginIn(old, variables), loginIn(next, variables)];
-    if (!before || !after) continue;
-    const login = { kind: variables.kind, before, after };
-    if (changesUser(login) || before.password.value !== after.password.value) changed.push(login);
+    const { user, password } = loginIn(next, variables);
+    if (user === undefined || !password) continue;
+    const before = loginIn(old, variables);
+    const login = { kind: variables.kind, before, after: { user, password } };
+    if (changesUser(login) || !before.password || before.password.value !== password.value) changed.push(login);
   }
   return changed;
 }
 
 export function changesUser({ before, after }: ChangedLogin): boolean {
-  const nameIn = ({ user }: Login): string | undefined => (typeof user === 'string' ? user : user.value);
-  return nameIn(before) !== nameIn(after);
+  const nameIn = ({ user }: Partial<Login>): string | undefined => (typeof user === 'string' ? user : user?.value);
+  return before.user === undefined || nameIn(before) !== nameIn(after);
 }
 
 /**
@@ -80,10 +92,8 @@ export function describeChange(login: ChangedLogin): string {
   return isFile ? `password in ${variable}` : variable;
 }
 
-function loginIn(settings: LoginSettings, { users, passwords, defaultUser }: LoginVariables): Login | undefined {
-  const user = settingIn(settings, users) ?? defaultUser;
-  const password = settingIn(settings, passwords);
-  return user !== undefined && password ? { user, password } : undefined;
+function loginIn(settings: LoginSettings, { users, passwords, defaultUser }: LoginVariables): Partial<Login> {
+  return { user: settingIn(settings, users) ?? defaultUser, password: settingIn(settings, passwords) };
 }
 
 function settingIn({ variables, files }: LoginSettings, names: readonly string[]): Setting | undefined {

@@ -7,6 +7,7 @@ import { commandLine, page } from '../../command-line';
 import type { ServiceSpec } from '../../docker/types';
 import { withFix } from '../../errors';
 import { quote } from '../../ssh/shell';
+import { type Inventory, mountedData, workloadOf } from '../data/inventory';
 import { startsEmpty } from '../data/judge';
 import type { Notice, Ruling, StackData } from '../data/refusals';
 import { serviceNamed } from '../snapshot';
@@ -15,6 +16,7 @@ import {
   changedLogins,
   changesUser,
   describeChange,
+  isRabbitFolder,
   type LoginSettings,
   type Setting,
 } from './database-logins';
@@ -22,7 +24,7 @@ import { databaseFolders } from './set-up';
 import type { WantedRelease } from './wanted';
 
 /** The program in the database's container that has tried a login. */
-export type DatabaseClient = 'psql' | 'mariadb' | 'mysql';
+export type DatabaseClient = 'psql' | 'mariadb' | 'mysql' | 'mongosh' | 'mongo' | 'rabbitmqctl';
 
 export type LoginAnswer =
   { result: 'accepted' } | { result: 'denied'; client: DatabaseClient } | { result: 'unknown'; reason: string };
@@ -39,11 +41,17 @@ export function findLoginsToTry({ plan, inventory }: StackData): LoginToTry[] {
   const logins: LoginToTry[] = [];
   for (const spec of plan.specs) {
     const running = serviceNamed(spec.Name, inventory);
-    if (!running || startsEmpty(spec.Name, plan.losses) || databaseFolders(spec, inventory).length === 0) continue;
+    if (!running || startsEmpty(spec.Name, plan.losses) || !keepsLogins(spec, inventory)) continue;
     for (const login of changedLogins(settingsOf(running.Spec), settingsOf(spec)))
       logins.push({ ...login, service: spec.Name });
   }
   return logins;
+}
+
+/** True if a service has its users among its data. */
+function keepsLogins(spec: ServiceSpec, inventory: Inventory): boolean {
+  const mounted = mountedData(workloadOf(spec, inventory), inventory.record.policies);
+  return databaseFolders(spec, inventory).length > 0 || mounted.some(({ path }) => isRabbitFolder(path));
 }
 
 /** Files are compared by the names of their configs and secrets in the swarm, as those change with the content. */
@@ -98,8 +106,10 @@ export function ruleOnLogins(
 
 function describeFix(login: LoginToTry, client: DatabaseClient, environment: string): string[] {
   const change = describeChange(login);
+  const { user, password } = login.before;
+  if (user === undefined) return [`create the new ${change} in the database`];
   if (changesUser(login)) return [`create the new ${change} in the database, with the rights of the old user`];
-  const { script, input } = passwordChange(login, client);
+  const { script, input } = passwordChange(user, password, client);
   const command = commandLine('exec', environment, login.service, '--', 'sh', '-c', quote(script));
   return [`to set the new ${change}: ${command}`, `  then enter ${input}`];
 }
@@ -108,16 +118,31 @@ function describeFix(login: LoginToTry, client: DatabaseClient, environment: str
  * Returns a script that logs in with the container's own settings, and what to type there. So the user needn't know the
  * old password, and no password is in the arguments of a process.
  */
-function passwordChange(
-  { before: { user, password } }: ChangedLogin,
+export function passwordChange(
+  user: Setting | string,
+  password: Setting | undefined,
   client: DatabaseClient,
 ): { script: string; input: string } {
   const name = typeof user === 'string' ? user : inShell(user);
-  if (client === 'psql') {
-    const script = `PGPASSWORD=${inShell(password)} psql -U ${name} -d postgres -c "\\password"`;
+  const old = password ? inShell(password) : '';
+  if (client === 'rabbitmqctl') return { script: `rabbitmqctl change_password ${name}`, input: 'the new password' };
+  if (client === 'mongosh') {
+    const steps =
+      'db.auth(process.env.NAME, process.env.OLD); db.changeUserPassword(process.env.NAME, passwordPrompt())';
+    return { script: `NAME=${name} OLD=${old} mongosh --quiet admin --eval "${steps}"`, input: 'the new password' };
+  }
+  if (client === 'mongo') {
+    // The shell of MongoDB 4 and earlier can't read variables, so it gets them in a pipe, on descriptor 3.
+    const read = 'var [name, old] = cat(\\"/dev/fd/3\\").split(/\\n/)';
+    const steps = `${read}; db.auth(name, old); db.changeUserPassword(name, passwordPrompt())`;
+    const script = `exec 4<&0; printf "%s\\n" ${name} ${old} | mongo --quiet admin --eval "${steps}" 3<&0 <&4`;
     return { script, input: 'the new password' };
   }
-  const script = `MYSQL_PWD=${inShell(password)} ${client} -u ${name}`;
+  if (client === 'psql') {
+    const script = `PGPASSWORD=${old} psql -U ${name} -d postgres -c "\\password"`;
+    return { script, input: 'the new password' };
+  }
+  const script = `MYSQL_PWD=${old} ${client} -u ${name}`;
   // The images create two accounts for root. Other users may only change their password with SET PASSWORD.
   if (user === 'root')
     return { script, input: `ALTER USER IF EXISTS root IDENTIFIED BY '<new>', root@localhost IDENTIFIED BY '<new>';` };

@@ -6,7 +6,12 @@ import type { ServiceModel, StackModel } from '../../../core/compose/model';
 import { ownValue } from '../../../core/records';
 import { isSetUpByEntrypoint } from '../../../core/swarm/data/paths';
 import type { DataEntry } from '../../../core/swarm/data/record';
-import { changedLogins, describeChange, type LoginSettings } from '../../../core/swarm/releases/database-logins';
+import {
+  changedLogins,
+  describeChange,
+  isRabbitFolder,
+  type LoginSettings,
+} from '../../../core/swarm/releases/database-logins';
 import type { Existing, PreviewInputs } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
 import { knownModel } from './downtime';
@@ -40,7 +45,8 @@ export function databaseLoginLines(
 /** True if the stack's record of data shows the service with a database folder that its image sets up. */
 function isDatabase(service: string, { name, data }: StackOutputs): boolean {
   return (JSON.parse(data) as DataEntry[]).some(
-    (entry) => entry.service === `${name}_${service}` && entry.isOfImage && isSetUpByEntrypoint(entry.path),
+    ({ service: owner, path, isOfImage }) =>
+      owner === `${name}_${service}` && ((isOfImage === true && isSetUpByEntrypoint(path)) || isRabbitFolder(path)),
   );
 }
 

@@ -1,4 +1,7 @@
-/** The script that tries a login, with stand-ins that print the errors of PostgreSQL 15, MariaDB 10.11 and MySQL 9.6. */
+/**
+ * The script that tries a login, with stand-ins that print the errors of PostgreSQL 15, MariaDB 10.11, MySQL 9.6,
+ * MongoDB 8.3 and 4.2, and RabbitMQ 3.10.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,9 +43,15 @@ describe.each([
   ['postgres', 'psql', 'FATAL:  password authentication failed for user shop'],
   ['mysql', 'mariadb', 'ERROR 1045 (28000): Access denied for user'],
   ['mysql', 'mysql', 'ERROR 1045 (28000): Access denied for user'],
+  ['mongodb', 'mongosh', 'MongoServerError: Authentication failed.'],
+  ['mongodb', 'mongo', 'Error: Authentication failed.'],
+  ['rabbitmq', 'rabbitmqctl', 'Error: failed to authenticate user "shop"'],
 ] as const)('%s with %s', (kind, client, denial) => {
-  it('gets the password in a variable, and not as an argument', () => {
-    install(client, `printf '%s\\n' "$PGPASSWORD$MYSQL_PWD" "$*" >"${folder}/call"`);
+  it('gets the password in a variable or its input, and not as an argument', () => {
+    install(
+      client,
+      `while IFS= read -r line || [ -n "$line" ]; do input=$line; done; printf '%s\\n' "$PGPASSWORD$MYSQL_PWD$PASSWORD$input" "$*" >"${folder}/call"`,
+    );
     expect(tryLogin(kind)).toEqual({ result: 'accepted' });
     const [password, args] = readFileSync(path.join(folder, 'call'), 'utf8').split('\n');
     expect([password, args?.includes(PASSWORD)]).toEqual([PASSWORD, false]);

@@ -75,7 +75,8 @@ const SCRIPTS: Script[] = [
     run: ({ databaseLogins }, stdin) => {
       const { KIND, LOGIN = '', PASSWORD } = variablesOf('sh -s', stdin);
       if (!databaseLogins || databaseLogins[LOGIN] === PASSWORD) return 'accepted\n';
-      return `denied ${KIND === 'postgres' ? 'psql' : 'mariadb'}\n`;
+      const clients = { postgres: 'psql', mysql: 'mariadb', mongodb: 'mongosh', rabbitmq: 'rabbitmqctl' };
+      return `denied ${clients[KIND as keyof typeof clients]}\n`;
     },
   },
   ...FILE_SCRIPTS,

@@ -17,6 +17,7 @@ beforeEach(async () => {
 
 afterEach(() => {
   delete process.env.SWARM_ALLOW_OLD_PASSWORD;
+  delete process.env.SWARM_ALLOW_NEW_PATH;
 });
 
 const warnings = (): string[] => data.app.scene.warnings;
@@ -79,6 +80,7 @@ describe('a new POSTGRES_PASSWORD', () => {
     await up('first-word');
     data.write('/archive');
     data.db = { ...data.db, volumes: [`data:${PGDATA}`, 'logs:/wal'] };
+    process.env.SWARM_ALLOW_NEW_PATH = 'test';
     expect(await data.refusal(() => up('second-word'))).toContain('app_db doesn’t accept the new POSTGRES_PASSWORD');
   });
 
@@ -133,4 +135,43 @@ it('a secret of MariaDB is tried for each account that it belongs to', async () 
   // The swarm gives no secret back.
   await data.rollBack(1);
   expect(warnings()[0]).toMatch(/unknown whether app_db accepts .*: its file can’t be read/);
+});
+
+describe.each([
+  ['mongo:8.0', '/data/db', 'MONGO_INITDB_ROOT_USERNAME', 'MONGO_INITDB_ROOT_PASSWORD', 'db.changeUserPassword('],
+  [
+    'rabbitmq:4.2',
+    '/var/lib/rabbitmq',
+    'RABBITMQ_DEFAULT_USER',
+    'RABBITMQ_DEFAULT_PASS',
+    'rabbitmqctl change_password',
+  ],
+])('%s', (image, folder, user, password, command) => {
+  function up(environment: object, word = 'unused'): Promise<unknown> {
+    const db = { image, volumes: [`data:${folder}`], secrets: ['word'], environment };
+    const compose = JSON.stringify({ services: { db }, volumes: { data: {} }, secrets: { word: {} } });
+    return data.app.run.up(compose, { secrets: { word } });
+  }
+
+  it.each([password, `${password}_FILE`])('refuses a new %s until the server has it', async (variable) => {
+    const upWith = (word: string): Promise<unknown> =>
+      up({ [user]: 'shop', [variable]: variable === password ? word : '/run/secrets/word' }, word);
+    await upWith('first-word');
+    data.write(folder);
+    setLogins({ shop: 'first-word' });
+    const refusal = await data.refusal(() => upWith('second-word'));
+    expect(previewed()).toEqual([expect.stringContaining(variable)]);
+    expect(refusal).toContain(command);
+    expect(refusal).not.toMatch(/first-word|second-word/);
+    setLogins({ shop: 'second-word' });
+    await upWith('second-word');
+    expect(warnings()).toEqual([]);
+  });
+
+  it('refuses a login that is added after its first start', async () => {
+    await up({});
+    data.write(folder);
+    setLogins({});
+    expect(await data.refusal(() => up({ [user]: 'shop', [password]: 'word' }))).toContain('create the new user');
+  });
 });
