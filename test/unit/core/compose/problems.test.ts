@@ -59,7 +59,11 @@ describe('a compose file that swarm cannot honour', () => {
     ['services:\n  web: {}\n', 'compose.yaml:2: services.web: image is missing'],
     [
       'services:\n  web:\n    build: .\n',
-      'compose.yaml:3: services.web.build: only the stacks of an environment are built; declare this one under its `stacks`, or set an image for the service',
+      'compose.yaml:3: services.web.build: only the stacks of an environment are built; declare this one under its `stacks`, or set an image for the service under `overrides`',
+    ],
+    [
+      'services:\n  web:\n    build: {context: ., tags: [a], ssh: [default]}\n    image: web:1\n',
+      'compose.yaml:3: services.web.build: only the stacks of an environment are built; declare this one under its `stacks`; to run the image without a build, remove build, or set the image under `overrides`',
     ],
     ['services:\n  web:\n', 'compose.yaml:2: services.web: must be a mapping with an image'],
     [
@@ -248,4 +252,10 @@ describe('combinations that swarm refuses', () => {
       'compose.yaml:4: services.web.ports: with endpoint_mode dnsrr a port needs mode: host',
     ]);
   });
+});
+
+it('an image under `overrides` takes the place of build and image outside an environment', () => {
+  const text = 'services: {web: {build: ., image: web:1}}';
+  const { model, problems } = parseCompose({ text, file: 'compose.yaml', overrides: { web: { image: 'web:1' } } });
+  expect([model?.services.web?.image, problems]).toEqual(['web:1', []]);
 });

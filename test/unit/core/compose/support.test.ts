@@ -78,14 +78,6 @@ describe('a harmless key that swarm ignores', () => {
     expect(warningsOf(text)).toEqual([expect.stringContaining('services.web.restart: has no effect')]);
   });
 
-  it('can be build beside an image, in a stack outside of an environment', () => {
-    const text = serviceWith('build: {context: ., tags: [a], ssh: [default]}');
-    expect(problemsOf(text)).toEqual([]);
-    expect(warningsOf(text)).toEqual([
-      'compose.yaml:4: services.web.build: has no effect: only the stacks of an environment are built; declare this one under its `stacks`',
-    ]);
-  });
-
   it.each([
     [440, ['compose.yaml:4: services.web.secrets[0].mode: 440 is a decimal number, so the mode is 0670; write 0440']],
     [400, ['compose.yaml:4: services.web.secrets[0].mode: 400 is a decimal number, so the mode is 0620; write 0400']],

@@ -98,7 +98,7 @@ it('a template that came from a variable is refused until the compose file spell
 it('a service that has run its pulled image is built only after the printed agreement', async () => {
   const compose = fileWith({ build: '.' });
   const built = { overrides: { web: { image: 'localhost:0/app-web:0123456789abcdef' } } };
-  await deployAsBefore(compose);
+  await deployAsBefore(compose, { overrides: { web: { image: 'web:1' } } });
   expect(await refusalOf(compose, built)).toMatch(/set stacks.app.services.web.image[^]*SWARM_ALLOW_BUILD=/);
   await run.checkInPreview(compose, { overrides: { web: { image: 'web:1' } } });
   scene.context.agreements = new Agreements('test', { SWARM_ALLOW_BUILD: 'test' });
