@@ -14,6 +14,7 @@ import { type ResourceChange } from './plan';
 const LINES = {
   replacesService: (names, stack) => md`**Deleted and created again**: ${names} in stack ${stack}`,
   restartsTasks: (names, stack) => md`**New tasks** for ${names} in stack ${stack}`,
+  replacesNetwork: (names, stack) => md`**Paused while a network is replaced**: ${names} in stack ${stack}`,
   moves: (names, stack) => md`**Tasks may move**: ${names} in stack ${stack}`,
   scaled: (names, stack) => md`**Scaled**: ${names} in stack ${stack}`,
   nextRun: (names, stack) => md`**Changed from their next run on**: ${names} in stack ${stack}`,
@@ -61,12 +62,11 @@ function effectAt(
   // A changed network, volume, config or secret affects the services that use it.
   if (section !== 'services') {
     const users = Object.entries(services).filter(([, service]) => uses(service, section, name));
-    return effect === 'restartsTasks' && users.length > 0 ? [effect, users.map(([user]) => user)] : undefined;
+    return effect !== 'inPlace' && users.length > 0 ? [effect, users.map(([user]) => user)] : undefined;
   }
   // A whole service is added or deleted.
   if (inside.length === 0) return kind === 'update' ? undefined : [kind, [name]];
   if (effect !== 'replacesService' && hasSchedule(services[name])) return ['nextRun', [name]];
   if (inside.join('.') === 'deploy.replicas') return ['scaled', [name]];
-  // Neither of these touches a task: the service is updated `inPlace`, or an existing network stays as it is.
-  return effect === 'inPlace' || effect === 'notApplied' ? undefined : [effect, [name]];
+  return effect === 'inPlace' ? undefined : [effect, [name]];
 }

@@ -15,7 +15,7 @@ export const ETHERNET_MTU = 1500;
 /** Every IPv4 host must accept packets of this size (RFC 791). */
 export const LEAST_MTU = 576;
 
-const OPTION = 'com.docker.network.driver.mtu';
+export const MTU_OPTION = 'com.docker.network.driver.mtu';
 
 /** Connects the containers of overlay networks, and the routing mesh, to the machine's own network. */
 export const GATEWAY_BRIDGE = 'docker_gwbridge';
@@ -29,7 +29,7 @@ const GATEWAY_OPTIONS = {
 
 /** Returns the MTU that a network was created with; undefined without one. */
 export function mtuOf(network: Pick<NetworkRequest | ApiNetwork, 'Options'> | undefined): number | undefined {
-  return Number(network?.Options?.[OPTION]) || undefined;
+  return Number(network?.Options?.[MTU_OPTION]) || undefined;
 }
 
 /** Returns the MTU of a swarm; undefined if it has Docker's default. @param networks as a manager lists them */
@@ -40,7 +40,7 @@ export function swarmMtu(networks: readonly ApiNetwork[]): number | undefined {
 /** Gives an overlay network the swarm's MTU, unless it has one of its own. */
 export function withMtu(network: NetworkRequest, mtu: number | undefined): NetworkRequest {
   if (mtu === undefined || network.Driver !== 'overlay' || mtuOf(network) !== undefined) return network;
-  return { ...network, Options: { ...network.Options, [OPTION]: String(mtu) } };
+  return { ...network, Options: { ...network.Options, [MTU_OPTION]: String(mtu) } };
 }
 
 /** Returns the request for an ingress network with an MTU, and otherwise the settings of the old one. */
@@ -55,5 +55,5 @@ export function gatewayWith(mtu: number, old?: ApiNetwork): NetworkRequest {
 
 function copyWith(mtu: number, old: Parameters<typeof copyOf>[0]): NetworkRequest {
   const copy = copyOf(old);
-  return { ...copy, Options: { ...copy.Options, [OPTION]: String(mtu) } };
+  return { ...copy, Options: { ...copy.Options, [MTU_OPTION]: String(mtu) } };
 }

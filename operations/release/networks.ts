@@ -2,51 +2,12 @@
 import { commandLine } from '../../core/command-line';
 import type { StackNetworks } from '../../core/compose/swarm-spec';
 import { ApiError, isNotFound, type EngineApi } from '../../core/docker/engine-api';
-import type { ApiNetwork } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { encryptsNetworks, isUnencrypted, externalNetworkWarning, withEncryption } from '../../core/swarm/encryption';
 import { swarmMtu, withMtu } from '../../core/swarm/mtu';
-import { isConnected } from '../../core/swarm/specs';
-import { type RunOnManager, type ConnectedMachine } from '../access/access';
+import { type ConnectedMachine } from '../access/access';
 import { ignoreConflict } from '../access/services';
-import { waitUntil, type Observation } from '../access/wait';
 import type { StepContext } from '../context';
-import { pruneServices } from './services';
-
-/** The networks of a deployment. */
-export interface WantedNetworks extends StackNetworks {
-  /** Timeout in seconds for a replaced network to become free. */
-  limitSeconds: number;
-}
-
-/**
- * Removes networks that were replaced by hand with different settings. Swarm can't change a network, so the services on
- * it are removed first; the deployment creates both again.
- */
-export async function removeChangedNetworks(
-  stack: { name: string; limitSeconds: number },
-  networks: readonly ApiNetwork[],
-  onManager: RunOnManager,
-  context: StepContext,
-): Promise<void> {
-  const { signal } = context;
-  for (const network of networks) {
-    context.status(`removing the network ${network.Name}, which was changed, and the services on it`);
-    await onManager((manager) =>
-      pruneServices(manager, stack.name, (service) => isConnected(service, network), context),
-    );
-    const wait = {
-      machine: `stack ${stack.name}`,
-      step: `the network ${network.Name}, which was changed by hand, to be removed`,
-      limitSeconds: stack.limitSeconds,
-      fix: `disconnect containers and services outside of the stack from ${network.Name}, then run it again`,
-    };
-    await waitUntil(wait, context, async (): Promise<Observation<true>> => {
-      const isFree = await onManager(({ api }) => removeIfFree(api, network.Id, signal));
-      return isFree ? { done: true } : { pending: 'still in use' };
-    });
-  }
-}
 
 /**
  * Removes a network unless it is in use, as it is until the last task has released it.

@@ -13,7 +13,7 @@ import { labelNodes, VOLUME_LABELS } from '../data/labels';
 import { pinTemporarily } from '../data/temporary-pins';
 import { markImageMissing } from '../images/labels';
 import { beginHistory } from './history';
-import { createNetworks, removeChangedNetworks } from './networks';
+import { createNetworks } from './networks';
 import { type PlannedRelease, readCopies } from './observe';
 import type { ReleaseAccess, ReleaseRequest } from './request';
 
@@ -78,7 +78,7 @@ async function placeAgain(
  */
 async function prepareDeployment(
   { stack: name = '', environment, networks }: ReleaseRequest,
-  { leaving, replacedNetworks }: DeploymentPurpose,
+  { leaving }: DeploymentPurpose,
   found: StackView,
   { onManager }: ReleaseAccess,
   context: StepContext,
@@ -87,7 +87,6 @@ async function prepareDeployment(
     for (const image of leaving.images) await markImageMissing(onManager, node, image, context);
   await onManager((manager) => beginHistory(manager, name, found, context));
   if (!networks) return;
-  await removeChangedNetworks({ name, limitSeconds: networks.limitSeconds }, replacedNetworks, onManager, context);
   await onManager((manager) => createNetworks(manager, networks, environment, context));
 }
 

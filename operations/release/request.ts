@@ -2,6 +2,7 @@
  * The request that a deployment, a rollback or a restart passes to the steps of a release (index.ts), and its result.
  */
 import type { SwarmObject } from '../../core/compose/objects';
+import type { StackNetworks } from '../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../core/docker/types';
 import type { Inventory } from '../../core/swarm/data/inventory';
 import type { DataRecord } from '../../core/swarm/data/record';
@@ -17,7 +18,6 @@ import type { StackView } from '../access/services';
 import type { DataAccess } from '../data/reader';
 import type { ImageSupply } from '../images/supply';
 import type { WithLock } from '../lock';
-import type { WantedNetworks } from './networks';
 
 export interface ReleaseAccess extends DataAccess {
   withLock: WithLock;
@@ -41,7 +41,7 @@ export interface ReleaseRequest extends WantedRelease {
   /** The configs and secrets to create. The specs have no ids for them yet. Default: none. */
   newObjects?: readonly SwarmObject[];
   /** The networks to create if they are missing. Default: none. */
-  networks?: WantedNetworks;
+  networks?: StackNetworks;
   /**
    * Names of unwanted services that stay after the release, unless a new service can't run beside them. Default: none.
    */

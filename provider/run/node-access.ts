@@ -50,6 +50,17 @@ export function dataAccess(
   };
 }
 
+/** Like the `machineOf` of {@link dataAccess}, but for a refresh, which finds the logins of workers only in the state. */
+export function machinesInRefresh(
+  run: RunParts<'access' | 'checked' | 'environment' | 'storedNodes'>,
+  swarm: SwarmTarget,
+  context: OperationContext,
+): ReleaseAccess['machineOf'] {
+  const known = dataAccess(run, swarm, context);
+  return async (node) =>
+    (await known.machineOf(node)) ?? connect(run.access, await run.storedNodes.find(node, context.urn), context);
+}
+
 async function connect(
   access: Access,
   machine: MachineEndpoint | undefined,

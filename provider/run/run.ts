@@ -18,6 +18,7 @@ import { ManagedObjects } from './managed-objects';
 import { Membership } from './membership';
 import { Notices } from './notices';
 import { Origins } from './origins';
+import { StoredNodes } from './stored-nodes';
 import { StoredState } from './stored-state';
 
 export class Run {
@@ -37,6 +38,7 @@ export class Run {
   readonly images: ImageSupply;
   readonly objects: ManagedObjects;
   readonly origins: Origins;
+  readonly storedNodes: StoredNodes;
 
   /** @param access the connections to the machines */
   constructor(
@@ -45,6 +47,7 @@ export class Run {
   ) {
     this.objects = new ManagedObjects(state);
     this.origins = new Origins(state);
+    this.storedNodes = new StoredNodes(state);
     this.downNodes = new DownNodes(access, (address) => this.environment.machineAt(address));
     this.images = new ImageSupply(access, this.downNodes, this.failures);
   }

@@ -136,10 +136,16 @@ function lineOf(change: StackChange, context: ChangeContext, losesTasks: boolean
     moves: losesTasks ? '' : 'tasks keep running, except on nodes that no longer match',
     restartsTasks: describeRestart(section, name, context),
     replacesService: `the service is deleted and created again${isUnscheduled ? ', and runs now' : ''}`,
-    notApplied: 'not applied: swarm cannot change an existing network',
+    replacesNetwork: 'the network is replaced',
   }[effect];
-  const volumeNote = section === 'volumes' ? 'existing volumes do not change' : '';
+  const volumeNote = section === 'volumes' ? describeVolumeChange(inside) : '';
   return `${path}: ${valuesOf(change, context)}${inParentheses([consequence, volumeNote].filter(Boolean).join('; '))}`;
+}
+
+/** Says what becomes of the volumes that the nodes have. @param inside the path below `volumes.<key>` */
+function describeVolumeChange([setting]: readonly string[]): string {
+  if (setting === 'driver' || setting === 'driver_opts') return 'all pause while the nodes create the volume again';
+  return 'existing volumes do not change';
 }
 
 /** Returns the number of replicas that a change takes from a service. */
@@ -181,9 +187,10 @@ export function hasSchedule(service: unknown): boolean {
   return isRecord(service) && typeof service.schedule === 'string';
 }
 
-/** Returns true if a service uses a volume, config or secret, as far as it is known. */
+/** Returns true if a service uses a network, volume, config or secret, as far as it is known. */
 export function uses(service: unknown, section: string, name: string): boolean {
   const used = isRecord(service) ? service[section] : undefined;
+  if (section === 'networks') return isRecord(used) && Object.hasOwn(used, name);
   return Array.isArray(used) && used.some((entry: unknown) => isRecord(entry) && entry.source === name);
 }
 

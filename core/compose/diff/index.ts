@@ -7,10 +7,10 @@ import { startsWith } from '../yaml/paths';
 /**
  * The effect of a change on a running stack. `inPlace`: tasks keep running. `moves`: tasks keep running, except on
  * nodes that no longer match the placement. `restartsTasks`: the tasks of services are replaced one after another.
- * `replacesService`: swarm can't update this, so the service is deleted and created again. `notApplied`: an existing
- * network stays as it is.
+ * `replacesService`: swarm can't update this, so the service is deleted and created again. `replacesNetwork`: the
+ * services on a network pause while it is created again.
  */
-export type Effect = 'inPlace' | 'moves' | 'restartsTasks' | 'replacesService' | 'notApplied';
+export type Effect = 'inPlace' | 'moves' | 'restartsTasks' | 'replacesService' | 'replacesNetwork';
 
 /** A difference between two trees of values. */
 export interface Change {
@@ -40,7 +40,7 @@ export function diffStacks(old: object, next: object): StackChange[] {
 }
 
 /** The effects from least to most disruptive. */
-const BY_DISRUPTION: readonly Effect[] = ['inPlace', 'notApplied', 'moves', 'restartsTasks', 'replacesService'];
+const BY_DISRUPTION: readonly Effect[] = ['inPlace', 'moves', 'restartsTasks', 'replacesNetwork', 'replacesService'];
 
 /**
  * Merges all changes below each secret path into one update without values, because even the keys there are secret. The
@@ -130,7 +130,11 @@ const KEYS_WITHOUT_RESTART: readonly (readonly string[])[] = [
  */
 export function effectOf({ keys: [section, , ...inside], kind }: Pick<Change, 'keys' | 'kind'>): Effect {
   const isWhole = inside.length === 0;
-  if (section === 'networks') return isWhole ? 'inPlace' : 'notApplied';
+  if (section === 'networks') {
+    if (isWhole) return 'inPlace';
+    // With another name, its services move to another network.
+    return inside[0] === 'name' || inside[0] === 'external' ? 'restartsTasks' : 'replacesNetwork';
+  }
   // Adding or removing a volume, config or secret touches no task by itself: a service that mounts it has a change of
   // its own.
   if (section !== 'services') return isWhole && kind !== 'update' ? 'inPlace' : 'restartsTasks';
@@ -139,9 +143,4 @@ export function effectOf({ keys: [section, , ...inside], kind }: Pick<Change, 'k
   if (inside.join('.') === 'deploy.mode' || addsOrRemovesSchedule) return 'replacesService';
   if (inside[0] === 'platform' || startsWith(inside, ['deploy', 'placement'])) return 'moves';
   return KEYS_WITHOUT_RESTART.some((prefix) => startsWith(inside, prefix)) ? 'inPlace' : 'restartsTasks';
-}
-
-/** True for a change to the settings of a network or volume. It isn't applied: an existing one is kept as it is. */
-export function isKept({ keys: [section, , ...inside] }: Change): boolean {
-  return (section === 'networks' || section === 'volumes') && inside.length > 0;
 }

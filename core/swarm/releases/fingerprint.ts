@@ -2,6 +2,7 @@
 import { diffTrees } from '../../compose/diff';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import { chosenOptions } from '../../docker/network-options';
+import type { NetworkRequest } from '../../docker/requests';
 import type { ApiNetwork, ApiServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
 import { withKeptOwners } from '../data/volumes/owners';
@@ -74,14 +75,15 @@ export function withComposeKeys({ other, ...known }: Fingerprint): Fingerprint {
  * that.
  * @param subnets true if the user chose them; subnets that swarm assigned are left out
  */
-export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Fingerprint {
+export function fingerprintNetwork(network: ApiNetwork | NetworkRequest, subnets: boolean): Fingerprint {
   const { Driver, Attachable, Internal, Labels, Options, IPAM } = withoutEncryption(network);
   const settings: Record<string, Description | undefined> = {
     driver: Driver,
-    driver_opts: record(chosenOptions(Options)),
+    driver_opts: record(chosenOptions(Options ?? null)),
     attachable: Attachable ? 'true' : undefined,
     internal: Internal ? 'true' : undefined,
     labels: record(Labels),
+    ipam_driver: IPAM?.Driver === 'default' ? undefined : IPAM?.Driver,
     subnets: subnets ? set((IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? [])) : undefined,
   };
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as Fingerprint;

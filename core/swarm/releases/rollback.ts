@@ -18,6 +18,7 @@ import {
   withNodeStorage,
   withoutMarks,
 } from '../data/volumes/marks';
+import { withVolumeOptions } from '../data/volumes/options';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
 import { hasData, imageOf } from '../specs';
@@ -179,6 +180,8 @@ function specToReturnTo(
     spec = withNodeStorage(spec, nodeStorageOf(released));
     return withDisposable(spec, disposableOf(released));
   }
+  // The volumes on the nodes keep today's options, so a node that creates one has to use those too.
+  spec = withVolumeOptions(spec, mountsIn(now));
   const all = stack.services.map(({ Spec }) => Spec);
   if (dataVolumes(now, all).length > 0) spec = placedLike(now, spec);
   spec = withKeptMounts(inOrderOf(now, spec), lastingMounts(now));

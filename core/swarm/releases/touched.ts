@@ -4,7 +4,7 @@ import { keptMounts, withKeptMounts } from '../data/volumes/kept-mounts';
 import { withoutMarks } from '../data/volumes/marks';
 import { isAnyJob } from '../services/mode';
 import { serviceNamed, type SwarmSnapshot } from '../snapshot';
-import { isConnected, stackOf } from '../specs';
+import { stackOf } from '../specs';
 import { changeOf, updateFor } from './change';
 import { replacesTasks } from './slow-stop';
 import type { ReleaseObservation, WantedRelease } from './wanted';
@@ -32,7 +32,6 @@ export function touchedBy(
   const isTouched = (spec: ServiceSpec): boolean => {
     const running = serviceNamed(spec.Name, swarm);
     if (!running || restarted.includes(spec.Name)) return true;
-    if (purpose.replacedNetworks.some((network) => isConnected(running, network))) return true;
     return touchesTasks(running, spec, networkNames, swarm);
   };
   // A recorded service that has left the compose file counts too, even if it was removed from the swarm by hand.

@@ -1,7 +1,7 @@
 /** The inputs of the planner (plan.ts): what a release should do, and what was seen before it. */
 import { type Agreements } from '../../agreements';
 import type { Cursor } from '../../compose/yaml/cursor';
-import type { ApiNetwork, ServiceSpec } from '../../docker/types';
+import type { ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
 import type { Cause } from '../cause';
 import type { Disks } from '../data/places';
@@ -44,8 +44,6 @@ export interface DeploymentPurpose {
   policies?: VolumePolicies;
   /** The external volumes that must exist already. */
   externalVolumes: readonly string[];
-  /** The networks that were changed by hand. They are created again, with their services. */
-  replacedNetworks: readonly ApiNetwork[];
   /** Why a service can't run until a node accepts tasks again, by its name in the compose file. */
   stranded: ReadonlyMap<string, string>;
   /**

@@ -1,10 +1,12 @@
 /**
- * Plans the replacement of networks in a running swarm after `cluster.encryptNetworks` has changed. Docker can't change
- * a network, so the provider pauses the services on it, removes it, creates it again, and resumes the services.
+ * Plans the replacement of networks in a running swarm, after `cluster.encryptNetworks` or a compose file has changed.
+ * Docker can't change a network, so the provider pauses the services on it, removes it, creates it again, and resumes
+ * the services.
  */
 import type { NetworkRequest } from '../../docker/requests';
-import type { ApiNetwork, ApiService, ApiTask, SwarmSpec } from '../../docker/types';
+import type { ApiNetwork, ApiNode, ApiService, ApiTask, SwarmSpec } from '../../docker/types';
 import { type Cause } from '../cause';
+import { mounts } from '../data/volumes/local';
 import { differsFromSetting, usesNetwork } from '../encryption';
 import { isReady, nameOf } from '../nodes';
 import { jobStateOf } from '../schedules/marks';
@@ -56,18 +58,33 @@ export function servicesOn(networks: readonly ApiNetwork[], services: readonly A
   return services.filter((service) => networks.some((network) => usesNetwork(service, network)));
 }
 
+/** What a replacement takes away for a while. */
+export interface Replaced {
+  networks: readonly ApiNetwork[];
+  /** Names of volumes. Default: none. */
+  volumes?: readonly string[];
+}
+
+/** Lists the services that have to pause for a replacement. */
+export function usersOf({ networks, volumes = [] }: Replaced, services: readonly ApiService[]): ApiService[] {
+  const onNetworks = servicesOn(networks, services);
+  return services.filter((service) => onNetworks.includes(service) || volumes.some((one) => mounts(service.Spec, one)));
+}
+
 /**
- * Lists what keeps these networks from being replaced now: services and containers on them that don't belong to the
- * environment, nodes that aren't Ready, and running jobs.
+ * Lists what keeps a replacement from being done now: services and containers that don't belong to the environment,
+ * nodes that aren't Ready, and running jobs.
  * @param stacks names of the environment's stacks; no other services are paused
  * @param attachments the tasks by which swarm connects containers of `docker run` to networks
  */
 export function obstaclesTo(
-  networks: readonly ApiNetwork[],
+  replaced: Replaced,
   { services, tasks, nodes }: SwarmSnapshot,
   stacks: readonly string[],
   attachments: readonly ApiTask[],
 ): Cause[] {
+  const { networks, volumes = [] } = replaced;
+  const users = usersOf(replaced, services);
   const foreign = services.filter(({ Spec }) => !isOfStacks(Spec, stacks));
   const foreignUsers = networks.flatMap((network): Cause[] => [
     ...servicesOn([network], foreign).map(({ Spec: { Name } }) => ({
@@ -83,17 +100,27 @@ export function obstaclesTo(
         fix: `stop it until the change is done; on ${nameOf(node)}: docker ps --filter network=${network.Name}`,
       })),
   ]);
-  // All nodes have to be Ready: a node that comes back with tasks on the old ingress network can't create the new one.
+  const foreignMounts = volumes.flatMap((volume) =>
+    usersOf({ networks: [], volumes: [volume] }, foreign).map(({ Spec: { Name } }) => ({
+      cause: `the service ${Name} uses the volume ${volume}, and is in no stack of this environment`,
+      fix: `remove ${Name} until the change is done, or give the volume another name`,
+    })),
+  );
+  // A task on a node that is down can't be stopped. And any node that comes back with the old ingress network can't
+  // create the new one.
+  const isNeeded = (node: ApiNode): boolean =>
+    networks.some(({ Ingress }) => Ingress) ||
+    tasks.some((task) => task.NodeID === node.ID && !isEnded(task) && users.some(({ ID }) => ID === task.ServiceID));
   const down = nodes
-    .filter((node) => !isReady(node))
+    .filter((node) => !isReady(node) && isNeeded(node))
     .map((node) => ({
       cause: `the node ${nameOf(node)} is ${node.Status.State}`,
       fix: `bring ${nameOf(node)} back, or remove it from the swarm in a run without this change`,
     }));
-  const running = servicesOn(networks, services)
+  const running = users
     .filter((job) => (isJob(job.Spec.Mode) ? isInFirstAttempt(job, tasks) : jobStateOf(job.Spec).isRunning))
     .map(({ Spec: { Name } }) => ({ cause: `the job ${Name} is running`, fix: `wait until ${Name} has ended` }));
-  return [...foreignUsers, ...down, ...running];
+  return [...foreignUsers, ...foreignMounts, ...down, ...running];
 }
 
 function isAttachedTo(task: ApiTask, { Id }: ApiNetwork): boolean {

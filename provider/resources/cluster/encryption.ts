@@ -17,13 +17,7 @@ import {
   replacementOf,
   withEncryptionSetting,
 } from '../../../core/swarm/encryption';
-import {
-  isOfStacks,
-  networksToReplace,
-  obstaclesTo,
-  recordOf,
-  servicesOn,
-} from '../../../core/swarm/services/network-change';
+import { isOfStacks, networksToReplace, recordOf, servicesOn } from '../../../core/swarm/services/network-change';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { stackOf } from '../../../core/swarm/specs';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
@@ -44,7 +38,7 @@ import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/state/stored-stacks';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
-import { NetworkReplacement } from './replace-networks';
+import { findObstacles, NetworkReplacement } from './replace-networks';
 
 type ExistingCluster = Existing<ClusterInputs, ClusterOutputs>;
 type Wanted = PreviewInputs<ClusterInputs>['encryptNetworks'];
@@ -208,7 +202,9 @@ export class Encryption {
           dataAccess(this.run, swarm, context),
           context,
         );
-        await replacement.replace(old, successors, await readSwarm(onManager, context), withSetting);
+        const now = await readSwarm(onManager, context);
+        const services = servicesOn(old, now.services);
+        await replacement.replace({ old, networks: successors, services, changeSwarm: withSetting }, now);
       } else if (encryptsNetworks(spec) !== isOn) await replacement.changeSwarm(withSetting);
     };
     return { networks: old.map(({ Name }) => Name).sort(), apply };
@@ -244,10 +240,7 @@ async function assertReplaceable(
   onManager: RunOnManager,
   { signal }: OperationContext,
 ): Promise<void> {
-  const attachments = networks.some(({ Attachable }) => Attachable)
-    ? await onManager(({ api }) => api.tasks({ runtime: ['attachment'] }, { signal }))
-    : [];
-  const obstacles = obstaclesTo(networks, snapshot, stacks, attachments);
+  const obstacles = await findObstacles({ networks }, snapshot, stacks, onManager, signal);
   if (obstacles.length === 0) return;
   throw new StepError({
     subject: swarm,

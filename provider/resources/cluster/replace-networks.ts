@@ -1,19 +1,27 @@
 /**
- * Replaces networks of a running swarm, for a change of `encryptNetworks`. The steps are: record the replacement in the
- * swarm's spec, stop the services and detach them, remove the old networks, create the new ones, start the services
- * again, and remove the record. If a run is interrupted, the next one finds the record and finishes the work.
+ * Replaces networks of a running swarm, for a change of `encryptNetworks` or of a compose file. The steps are: record
+ * the replacement in the swarm's spec, stop the services and detach them, remove the old networks, create the new ones,
+ * start the services again, and remove the record. If a run is interrupted, the next one finds the record and finishes
+ * the work.
  */
 import { commandLine } from '../../../core/command-line';
 import { ApiError } from '../../../core/docker/engine-api';
 import { type NetworkRequest } from '../../../core/docker/requests';
 import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } from '../../../core/docker/types';
-import { withFix } from '../../../core/errors';
+import { StepError, withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
+import type { Cause } from '../../../core/swarm/cause';
 import { servicesNeedingPins } from '../../../core/swarm/data/volumes/hold';
 import { isDetached, detached, paused, reattached } from '../../../core/swarm/releases/detach';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
-import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../core/swarm/services/network-change';
+import {
+  type ChangeRecord,
+  obstaclesTo,
+  recordOf,
+  type Replaced,
+  withRecord,
+} from '../../../core/swarm/services/network-change';
 import { fullyReplicatedServices, judgeRestored } from '../../../core/swarm/services/replicas';
 import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
@@ -30,31 +38,63 @@ import { stopServices } from '../../../operations/services/stop';
 import { waitForReplicas } from '../../../operations/services/wait';
 import { type OperationContext } from '../../protocol/resource';
 
+/** Docker's error for a volume whose `device` can't be mounted (moby, volume/local). */
+const MOUNT_FAILURE = 'failed to mount local volume';
+
+interface Replacement {
+  old: readonly ApiNetwork[];
+  /** The new networks, with the same names. */
+  networks: NetworkRequest[];
+  /** The services to pause. */
+  services: readonly ApiService[];
+  /** Changes the swarm's spec, in the same update that records the replacement. Default: no change. */
+  changeSwarm?: (spec: SwarmSpec) => SwarmSpec;
+  /** Further work that needs the pause. Default: none. */
+  whilePaused?: () => Promise<void>;
+}
+
+interface Limits {
+  /** The swarm or stack, for messages. */
+  name: string;
+  /** For removing or creating a network. */
+  limitSeconds: number;
+  /** For the paused services to run again. Default: that of a stack which sets none. */
+  startSeconds?: number;
+}
+
+/** @param stacks names of the environment's stacks */
+export async function findObstacles(
+  replaced: Replaced,
+  snapshot: SwarmSnapshot,
+  stacks: readonly string[],
+  onManager: RunOnManager,
+  signal: AbortSignal,
+): Promise<Cause[]> {
+  const attachments = replaced.networks.some(({ Attachable }) => Attachable)
+    ? await onManager(({ api }) => api.tasks({ runtime: ['attachment'] }, { signal }))
+    : [];
+  return obstaclesTo(replaced, snapshot, stacks, attachments);
+}
+
 export class NetworkReplacement {
-  /** @param swarm the swarm's name, and the time limit for removing or creating a network */
   constructor(
     private readonly onManager: RunOnManager,
-    private readonly swarm: { name: string; limitSeconds: number },
+    private readonly swarm: Limits,
     private readonly context: OperationContext,
   ) {}
 
   /**
-   * Replaces networks by new networks with the same names. After a failure, the services resume on whichever networks
-   * exist.
-   * @param change changes the swarm's spec, in the same update that records the replacement for an interrupted run
+   * After a failure, the services resume on whichever networks exist.
+   * @param snapshot says which services have to run afterwards, and where
    */
-  async replace(
-    old: readonly ApiNetwork[],
-    networks: NetworkRequest[],
-    snapshot: SwarmSnapshot,
-    change: (spec: SwarmSpec) => SwarmSpec,
-  ): Promise<void> {
-    const services = servicesOn(old, snapshot.services);
+  async replace(replacement: Replacement, snapshot: SwarmSnapshot): Promise<void> {
+    const { old, networks, services, changeSwarm, whilePaused } = replacement;
     const record = { networks, replicated: [...fullyReplicatedServices({ ...snapshot, services })] };
-    await this.changeSwarm((spec) => withRecord(change(spec), record));
+    await this.changeSwarm((spec) => withRecord(changeSwarm?.(spec) ?? spec, record));
     try {
       await this.pause(services, snapshot);
       await this.remove(old);
+      await whilePaused?.();
     } finally {
       await this.finish(record);
     }
@@ -166,10 +206,21 @@ export class NetworkReplacement {
     const wait = {
       machine: this.swarm.name,
       step: 'the paused services to run again',
-      limitSeconds: DEFAULT_CONVERGE_SECONDS,
+      limitSeconds: this.swarm.startSeconds ?? DEFAULT_CONVERGE_SECONDS,
       fix: `fix the cause, then: ${commandLine('up', environmentOf(this.context.urn), '--refresh')}`,
     };
-    await waitForReplicas(wait, this.onManager, this.context, (seen) => judgeRestored(seen, replicated));
+    await waitForReplicas(wait, this.onManager, this.context, (seen) => {
+      const verdict = judgeRestored(seen, replicated);
+      // Waiting doesn't correct a wrong address of a share, and the services are down meanwhile.
+      if (!verdict.done && verdict.missing.includes(MOUNT_FAILURE))
+        throw new StepError({
+          subject: wait.machine,
+          step: 'resuming services',
+          cause: verdict.missing,
+          fix: wait.fix,
+        });
+      return verdict;
+    });
   }
 
   /**

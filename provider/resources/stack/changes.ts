@@ -34,6 +34,7 @@ import { rebalanceLines } from './rebalance';
 import { networkOf } from './state/observe';
 import { hasFailedDeployment, type StackInputs, type StackOutputs } from './state/properties';
 import { tagLines } from './tags';
+import { replacementLines } from './unapplied';
 
 type ExistingStack = Existing<StackInputs, StackOutputs>;
 
@@ -128,6 +129,7 @@ export function describeStack(
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
     ...(outputs.isRecordMissing ? ['the swarm has lost the record of its data: writing it again'] : []),
     ...databaseLoginLines(news, old),
+    ...replacementLines(news, old, isSecret),
     ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(isProxies ? routeChanges(changes) : changes, changeContext),
     ...upgradeLines(news, old, changes),

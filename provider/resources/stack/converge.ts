@@ -38,6 +38,7 @@ export type StackRun = RunParts<
   | 'restored'
   | 'stacks'
   | 'state'
+  | 'storedNodes'
 >;
 
 type ExistingStack = Existing<StackInputs, StackOutputs>;

@@ -4,7 +4,6 @@
  * A stack may keep "interim" ports and services that it no longer declares, until the HTTPS proxies serve the sites
  * that replace them (hand-over/interim.ts). So the deployment of an HTTPS stack ends by removing them.
  */
-import { diffStacks, isKept } from '../../../core/compose/diff';
 import type { ServiceSpec } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/published-ports';
@@ -17,7 +16,7 @@ import { filesOf } from '../../../core/swarm/releases/history';
 import { nameInStack, stackOf, storageOf } from '../../../core/swarm/specs';
 import type { SwarmTarget } from '../../../operations/access/access';
 import type { DataAccess } from '../../../operations/data/reader';
-import { execute, planOrRefuse, withSwarmForRelease } from '../../../operations/release';
+import { execute, withSwarmForRelease } from '../../../operations/release';
 import { endHandovers } from '../../../operations/release/data-images';
 import { recordRelease } from '../../../operations/release/history';
 import { removeUnused } from '../../../operations/release/removal';
@@ -31,10 +30,11 @@ import { reportData } from './data/guard';
 import type { Deployment } from './deployment';
 import { beginInterim, Interims } from './hand-over/interim';
 import { removeAbandonedNetworks } from './remove';
-import { type DeploymentRequest, type RequestingRun, requestOf } from './request';
+import { StackReplacement } from './replace';
+import type { DeploymentRequest, RequestingRun } from './request';
 import { observeStack } from './state/observe';
 
-type DeployingRun = RequestingRun & RunParts<'handOver'>;
+type DeployingRun = RequestingRun & RunParts<'handOver' | 'state'>;
 
 /**
  * Releases a stack, and removes what is no longer wanted. Every step can be repeated on another manager if one fails.
@@ -47,10 +47,8 @@ export async function deploy(
   context: OperationContext,
 ): Promise<Record<string, Fingerprint>> {
   const access = { ...dataAccess(run, swarm, context), images: run.images };
-  warnAboutUnchangeable(deployment, context);
   const deployed = await withSwarmForRelease(`a release of ${deployment.name}`, access, context, async (state) => {
-    const request = await requestOf(deployment, state, run, access, context);
-    const release = await planOrRefuse(request, state, access, context);
+    const { request, release } = await new StackReplacement(deployment, run, access, context).applyAndPlan(state);
     await deployment.onTouched?.(release.seen.touched);
     const passed = await execute(release, access, context, new Interims(run, access, context)).finally(() => {
       if (release.guard?.recorded) deployment.onRecord(release.guard.recorded.record);
@@ -135,16 +133,4 @@ function assertNoneLost(stack: string, { pins }: Passed, environment: string): v
     cause: lost.map((pin) => `${nameInStack(stack, pin.spec)} ${reasonToWait(pin.spec, pin) ?? ''}`).join('; '),
     fix: lostVolumeFix(environment, volume),
   });
-}
-
-/** Warns about changed settings of existing networks and volumes, which swarm can't apply. */
-function warnAboutUnchangeable({ previous, model }: Deployment, context: OperationContext): void {
-  const changes = previous ? diffStacks(previous, model) : [];
-  const warnings = changes.filter(isKept).map(({ keys }) =>
-    // Removing the stack is no fix for a volume, as a volume outlasts its stack.
-    keys[0] === 'volumes'
-      ? `${keys.slice(0, 3).join('.')} is not applied: a volume that exists keeps its settings. Give the volume another name, and copy its files there`
-      : `${keys.join('.')} is not applied: swarm can’t change it. Give it another name, or remove the stack first`,
-  );
-  for (const warning of new Set(warnings)) context.warn(warning);
 }

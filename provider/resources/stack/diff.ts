@@ -35,6 +35,7 @@ export function ownChanges(
     ...uncheckedDiff(old.outputs),
     // A stack that was rolled back is deployed again from its files.
     ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
+    ...valueDiff('unapplied', old.outputs.unapplied, undefined, { input: false }),
     // A failed deployment is repeated even without any change.
     ...(hasFailedDeployment(old.outputs) && { deployed: { kind: 'update', input: false } as const }),
   };

@@ -7,7 +7,7 @@ import type { SwarmObject } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { rollbackSettingOf } from '../../../core/compose/start-first';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
-import type { ApiNetwork, ServiceSpec } from '../../../core/docker/types';
+import type { ServiceSpec } from '../../../core/docker/types';
 import { servicePorts } from '../../../core/hosts/published-ports';
 import type { InterimPlan } from '../../../core/https/interim';
 import { isHttpsStack } from '../../../core/https/sites';
@@ -15,7 +15,6 @@ import { recordsAmong } from '../../../core/swarm/data/record';
 import { pinOf } from '../../../core/swarm/data/volumes/marks';
 import { outlineOf, volumesIn } from '../../../core/swarm/data/volumes/outline';
 import { withCreatorLabels, withGuestLabel } from '../../../core/swarm/guests';
-import { fingerprintNetwork, isSame } from '../../../core/swarm/releases/fingerprint';
 import { currentRelease, historyOfStack } from '../../../core/swarm/releases/history';
 import { servicesToRebalance, servicesWithData } from '../../../core/swarm/releases/rebalance';
 import { waitingServices } from '../../../core/swarm/releases/refusals';
@@ -27,7 +26,7 @@ import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
 import { serviceNamed, stackIn } from '../../../core/swarm/snapshot';
-import { nameInStack, stackOf } from '../../../core/swarm/specs';
+import { nameInStack } from '../../../core/swarm/specs';
 import { loginsFor } from '../../../operations/access/registry-logins';
 import type { StackView, SwarmState } from '../../../operations/access/services';
 import type { DataAccess } from '../../../operations/data/reader';
@@ -41,7 +40,6 @@ import { findImages, withImage } from './images';
 import { findLeavingNodes } from './leaving-nodes';
 import { logLimiter } from './log-limit';
 import { planObjects } from './objects';
-import { networkKey } from './state/observe';
 
 export type RequestingRun = RunParts<
   'access' | 'checked' | 'engineLogs' | 'environment' | 'firstContact' | 'images' | 'restored' | 'stacks'
@@ -62,7 +60,7 @@ export async function requestOf(
   { environment, agreements, onManager }: DataAccess,
   context: OperationContext,
 ): Promise<DeploymentRequest> {
-  const { name, model, root, predecessors = [], limits, limitSeconds, startFirst = false } = deployment;
+  const { name, model, root, predecessors = [], limits, startFirst = false } = deployment;
   const inSwarm = (service: string): string => `${name}_${service}`;
   const runningStack = stackIn(swarm, name);
   const history = historyOfStack(name, swarm.configs);
@@ -99,7 +97,6 @@ export async function requestOf(
       kind: 'deployment',
       policies: deployment.volumes,
       externalVolumes: withoutVolumesOfOtherStacks(external, name, run),
-      replacedNetworks: swarm.networks.filter((network) => isChanged(network, deployment)),
       stranded: waitingServices(model, name, runningStack),
       leaving: findLeavingNodes(interim.specs, runningStack, run),
     },
@@ -121,7 +118,7 @@ export async function requestOf(
     record: currentRecord(deployment.data, recordsAmong(swarm.configs), predecessors),
     volumeKeys: new Map(mounts.map(({ volume, key }) => [volume, key])),
     newObjects,
-    networks: { ...networksOf(model, name), limitSeconds },
+    networks: networksOf(model, name),
     spared: interim.services,
     upgradable: isHttpsStack(name) ? [] : withoutRollbackSetting.map(([service]) => inSwarm(service)),
     declaredStacks: Object.keys(run.stacks.outlinesSoFar),
@@ -153,15 +150,6 @@ function withoutVolumesOfOtherStacks(volumes: readonly string[], stack: string, 
   const otherStacks = Object.entries(run.stacks.outlinesSoFar).filter(([name]) => name !== stack);
   const elsewhere = otherStacks.flatMap(([, outline]) => volumesIn(outline));
   return volumes.filter((volume) => !elsewhere.includes(volume));
-}
-
-/** True for a network of the stack that was replaced by hand with different settings. */
-function isChanged(network: ApiNetwork, { name, model, deployed }: Deployment): boolean {
-  const isWanted = networksOf(model, name).own.some(({ Name }) => Name === network.Name);
-  const before = deployed[networkKey(network)];
-  if (!isWanted || before === undefined || stackOf(network) !== name) return false;
-  // Subnets are only compared if the compose file has chosen them. Only then does the stored fingerprint have them.
-  return !isSame(before, fingerprintNetwork(network, before.subnets !== undefined));
 }
 
 /**

@@ -59,6 +59,7 @@ import { refreshStack } from './state/refresh';
 import { declaredReplicas } from './state/replicas';
 import { summarize } from './summary';
 import { takeOverStack } from './takeover';
+import { assertVolumesReplaceable } from './unapplied';
 
 /** A stack. The id of the resource is the name of the stack. */
 export class StackResource implements Resource<StackInputs, StackOutputs> {
@@ -176,6 +177,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): Promise<void> {
     assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.run);
     assertOneWriter(news, old);
+    if (old) assertVolumesReplaceable(news, old);
     return this.renames.warn(news, old?.inputs, context);
   }
 
@@ -216,7 +218,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     context: OperationContext,
   ): Promise<Found<StackInputs, StackOutputs> | undefined> {
     const found = isComplete(old) ? { inputs: old } : await importStack(id, this.run.access, this.importer, context);
-    return refreshStack(id, found, outputs, this.run.access, context);
+    return refreshStack(id, found, outputs, this.run, context);
   }
 
   /**

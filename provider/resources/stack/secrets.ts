@@ -14,7 +14,7 @@ import { summaryPlaces } from './summary';
  */
 export function secretOutputs(
   secretInputs: ReadonlySet<PropertyPath>,
-  { deployed, rolledBackTo }: WithUnknowns<Partial<StackOutputs>> & object,
+  { deployed, rolledBackTo, unapplied }: WithUnknowns<Partial<StackOutputs>> & object,
 ): ReadonlySet<PropertyPath> {
   const secretModelPaths = secretPathsInModel(secretInputs);
   const hasFailed = typeof deployed === 'object' && Object.keys(deployed).length === 0;
@@ -24,5 +24,13 @@ export function secretOutputs(
   const serviceOutputs = ['deployed', 'observed'].flatMap((output) =>
     areAllServicesSecret ? [output] : secretModelPaths.map(([, service = '']) => childPath(output, service)),
   );
-  return new Set(['nameKey', 'data', ...serviceOutputs, ...secretModelPaths.flatMap(summaryPlaces)]);
+  // `unapplied` has keys of networks and volumes, which are secret if their whole section is.
+  const hasSecretKeys = unapplied !== undefined && secretModelPaths.some((path) => path.length < 2);
+  return new Set([
+    'nameKey',
+    'data',
+    ...(hasSecretKeys ? ['unapplied'] : []),
+    ...serviceOutputs,
+    ...secretModelPaths.flatMap(summaryPlaces),
+  ]);
 }

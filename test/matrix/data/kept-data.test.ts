@@ -129,9 +129,10 @@ describe('databases below a volume, without a mount, below a folder, and in a vo
     await succeed('npx pulumi-swarm restore --volume shop_data');
   });
 
-  it('stay with a volume whose new driver_opts Docker ignores', async () => {
+  it('stay in their volume, which can’t get driver_opts', async () => {
     setShop(2, boundTo('/srv/other'));
-    expect(await succeed(PLAIN_UP)).toMatch(/volumes.data.driver_opts.* not applied/);
+    expect(await refused(PLAIN_UP)).toContain('the volume shop_data on node2 has files of its own');
+    setShop(2);
   });
 
   it('wait for their node during a power cut', async () => {

@@ -22,6 +22,7 @@ import { removeStack } from '../../../provider/resources/stack/remove';
 import { assertDeployable } from '../../../provider/resources/stack/deployable';
 import { dataAccess } from '../../../provider/run/node-access';
 import { Run } from '../../../provider/run/run';
+import { StoredState } from '../../../provider/run/stored-state';
 import { modelOf } from '../../unit/core/compose/fixtures/read';
 import { Deployment, MemoryAccess } from './in-process';
 import { QUICK } from './pace';
@@ -30,6 +31,10 @@ import { stackOf } from '../../../core/swarm/specs';
 
 const MANAGERS = ['n1', 'n2', 'n3'];
 
+function emptyState(): StoredState {
+  return new StoredState(() => Promise.resolve([]));
+}
+
 /** A simulated swarm and its stacks. */
 export class Scene {
   readonly simulation = new Simulation(QUICK);
@@ -37,7 +42,7 @@ export class Scene {
   readonly statuses: string[] = [];
   readonly warnings: string[] = [];
   /** What the resources of a run share. */
-  run = new Run(new MemoryAccess(this.simulation));
+  run = new Run(new MemoryAccess(this.simulation), emptyState());
   readonly swarm = {
     managers: MANAGERS.map((name) => ({
       name,
@@ -65,7 +70,7 @@ export class Scene {
   }
 
   beginRun(): void {
-    this.run = new Run(new MemoryAccess(this.simulation));
+    this.run = new Run(new MemoryAccess(this.simulation), emptyState());
   }
 
   async deploy(

@@ -31,6 +31,11 @@ export interface StackOutputs extends Checked {
   deployed: Record<string, Fingerprint>;
   /** Last known state of the services; absent if it equals `deployed`. */
   observed?: Record<string, Fingerprint>;
+  /**
+   * The networks and volumes that the last refresh has found with other settings than the compose file has, such as
+   * `networks.front`. Absent if there are none.
+   */
+  unapplied?: string[];
   /** Names in the compose file of the services that have failed since the last successful deployment. */
   failedServices?: string[];
   /** True if the last deployment has failed before it could apply a new value of `pull`. */

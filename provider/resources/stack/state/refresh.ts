@@ -4,13 +4,14 @@ import { commandLine } from '../../../../core/command-line';
 import { withFix } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
 import { crashingServices } from '../../../../core/swarm/services/rollout/crash-loops';
-import type { Access, ConnectedMachine } from '../../../../operations/access/access';
+import type { ConnectedMachine } from '../../../../operations/access/access';
 import { viewStack } from '../../../../operations/access/services';
 import { readRecords } from '../../../../operations/data/record';
 import { readHistory } from '../../../../operations/release/history';
 import type { Found, OperationContext } from '../../../protocol/resource';
 import { storedEntries } from '../data/stored-record';
 import { newNameKey } from '../objects';
+import { findUnapplied, type RefreshingRun } from '../unapplied';
 import { asFound } from './import';
 import { observeStack, withoutNewPins } from './observe';
 import type { StackInputs, StackOutputs } from './properties';
@@ -25,9 +26,10 @@ export async function refreshStack(
   id: string,
   found: { inputs: StackInputs } & Pick<Found<StackInputs, StackOutputs>, 'secretPaths'>,
   outputs: Partial<StackOutputs>,
-  access: Access,
+  run: RefreshingRun,
   context: OperationContext,
 ): Promise<Found<StackInputs, StackOutputs> | undefined> {
+  const { access } = run;
   const stored = { id, inputs: found.inputs, outputs: outputs as StackOutputs };
   // The result for a stack that has no services. It stays in the state if it has recorded data, as nothing else would
   // remember that data. Otherwise it is undefined.
@@ -38,10 +40,11 @@ export async function refreshStack(
   // The stack's swarm is gone, as an earlier refresh has found, or the managers say now.
   if (outputs.isLost ?? (await access.hasEnded(found.inputs, context))) return keptForItsData(true);
   const manager = await access.liveManager(found.inputs, context);
-  const [running, { rolledBackTo }, records] = await Promise.all([
+  const [running, { rolledBackTo }, records, unapplied] = await Promise.all([
     observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
     readHistory(manager, id, context),
     readRecords((work) => work(manager), context.signal),
+    findUnapplied(id, found.inputs, manager, run, context),
     warnOfCrashLoops(manager, id, context),
   ]);
   if (Object.keys(running).length === 0) return keptForItsData();
@@ -60,6 +63,7 @@ export async function refreshStack(
     outputs: {
       ...before,
       observed: isAsDeployed ? undefined : observed,
+      unapplied: unapplied.length > 0 ? unapplied : undefined,
       rolledBackTo,
       isRecordMissing: isRecordMissing || undefined,
       isUnchecked: undefined,

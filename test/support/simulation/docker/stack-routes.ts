@@ -15,9 +15,11 @@ export interface SwarmCall {
 }
 
 export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>> = {
-  'GET /tasks': ({ swarm, filters: { node, service, label } }) =>
+  'GET /tasks': ({ swarm, filters: { node, service, label, runtime } }) =>
     swarm.workload
       .list()
+      // All simulated tasks have the runtime `container`.
+      .filter(() => !runtime || runtime.includes('container'))
       .filter((task) => !node || node.includes(task.NodeID ?? ''))
       .filter((task) => !service || service.includes(task.ServiceID))
       .filter(({ labels }) => isLabelled(labels, label))

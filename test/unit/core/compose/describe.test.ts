@@ -91,12 +91,12 @@ describe('the preview line of a change outside services names the services whose
     [
       `${rest}networks: {front: {}}`,
       `${rest}networks: {front: {attachable: true}}`,
-      'networks.front.attachable: false => true (not applied: swarm cannot change an existing network)',
+      'networks.front.attachable: false => true (the network is replaced)',
     ],
     [
       rest,
       rest.replace('data: {}', 'data: {driver: nfs}'),
-      'volumes.data.driver: none => nfs (tasks of web are replaced; existing volumes do not change)',
+      'volumes.data.driver: none => nfs (tasks of web are replaced; all pause while the nodes create the volume again)',
     ],
     [rest, `${rest}secrets: {key: {}}`, 'secrets.key: created'],
   ])('%s', (before, after, line) => {

@@ -37,10 +37,10 @@ describe('the difference of two stacks', () => {
     expect(changes(serviceWith(), serviceWith(line)).map((change) => change.effect)).toContain(effect);
   });
 
-  it('says that a change of an existing network is not applied', () => {
+  it('says that a change of an existing network replaces it', () => {
     const networks = (settings: string) => `${serviceWith('networks: [n]')}networks: {n: ${settings}}\n`;
     expect(changes(networks('{}'), networks('{attachable: true}'))).toEqual([
-      { keys: ['networks', 'n', 'attachable'], kind: 'update', effect: 'notApplied', old: false, new: true },
+      { keys: ['networks', 'n', 'attachable'], kind: 'update', effect: 'replacesNetwork', old: false, new: true },
     ]);
   });
 

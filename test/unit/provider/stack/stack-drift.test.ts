@@ -169,7 +169,7 @@ describe('drift of a stack', () => {
     it('is found and repaired if one was created again with other settings', async () => {
       const { Id } = network();
       scene.simulation.swarm.objects.networks.set(Id, { ...network(), Attachable: true });
-      expect(await putRight()).toEqual(['observed["network app_front"].attachable']);
+      expect(await putRight()).toEqual(['observed["network app_front"].attachable', 'unapplied']);
       expect(network()).toMatchObject({ Attachable: false });
       expect(network().Id).not.toBe(Id);
       expect(scene.services.map(({ Spec }) => Spec.TaskTemplate.Networks?.[0]?.Target)).toEqual([

@@ -81,7 +81,7 @@ function purposeOf(kind: Case['kind']): WantedRelease['purpose'] {
   if (kind === 'restart') return { kind, mayWait: false };
   if (kind === 'rollback') return { kind, mayLack: new Map() };
   const leaving = { nodeIds: [], images: [] };
-  return { kind, policies, externalVolumes: [], replacedNetworks: [], stranded: new Map(), leaving };
+  return { kind, policies, externalVolumes: [], stranded: new Map(), leaving };
 }
 
 function wantedIn({ kind, services }: Case): WantedRelease {
