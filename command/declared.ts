@@ -39,7 +39,6 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     exposures: exposuresOf(stacks),
     localPorts: localPortsAmong(resources),
     backupNodes,
-    backedUpFolders: backupNodes.flatMap(({ backup }) => Object.keys(backup.folders ?? {})),
     isRestoring: readRestoreRecord(running) !== undefined,
     pauses: pausesOf(backupNodes),
     filteringNodes: filteringNodesAmong(resources),

@@ -3,21 +3,18 @@
  * all nodes now, and adds an encrypted archive of the project. `--list` shows the backups, `--verify` test-restores
  * them.
  */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import * as path from 'node:path';
 import { type Command, Option } from 'commander';
 import { commandLine, page } from '../../core/command-line';
 import { Failure, messageOf, withFix } from '../../core/errors';
-import { requireBytes } from '../../core/read-text';
 import { scriptCall } from '../../core/ssh/script';
 import { requiredVolumes } from '../../core/swarm/data/backup-notes';
 import { type DataRecord } from '../../core/swarm/data/record';
 import { lostRecords } from '../../core/swarm/data/record-copies';
+import { volumesText } from '../../core/swarm/data/volumes/local';
 import { type SwarmSnapshot } from '../../core/swarm/snapshot';
-import { sizeText } from '../../core/text/sizes';
 import { readSwarm } from '../../operations/access/services';
 import { backupList } from '../../operations/backup/list';
-import { BACKUP_PROGRAM, restoreStep, START_SCRIPT } from '../../operations/backup/program';
+import { restoreStep, START_SCRIPT } from '../../operations/backup/program';
 import {
   type BackupResult,
   failureIn,
@@ -30,10 +27,7 @@ import { formatTime, restorationsOf } from '../../operations/backup/snapshots';
 import { replaceBackupNotes } from '../../operations/data/backup-notes';
 import { NodeReader } from '../../operations/data/reader';
 import { readRecords } from '../../operations/data/record';
-import { textOf, runOnNode } from '../nodes/run-on';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import type { Project } from '../project/project';
-import { exportState } from '../project/pulumi/state';
 import { createScreen } from '../screen';
 import type { Screen } from '../screen/screen';
 import { type StoredNode } from '../stored';
@@ -41,7 +35,7 @@ import { environmentCommand, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
 import { INTERRUPTED } from '../terminal/process';
 import { type BackupNode, nodesWithBackups, readSnapshots } from './backup-nodes';
-import { packProject, sealProject } from './project-archive';
+import { storeProject } from './project-backup';
 
 /** The nodes that make backups, and the connections to them. */
 interface Fleet {
@@ -86,18 +80,18 @@ async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
     process.exit(INTERRUPTED);
   };
   process.once('SIGINT', exitOnInterrupt);
-  const [results, projectFailures] = await screen.during('saving the data and the project', () =>
+  const [results, isProjectSaved] = await screen.during('saving the data and the project', () =>
     Promise.all([
       Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen))),
       // A project that can't be packed must not keep the nodes from saving their data.
-      storeProject(fleet, screen).catch((error: unknown) => {
+      storeProject(fleet.running, fleet.nodes, screen).catch((error: unknown) => {
         screen.printResult('failed', messageOf(error));
-        return 1;
+        return false;
       }),
     ]),
   );
   process.off('SIGINT', exitOnInterrupt);
-  let failed = reportFailures(fleet, results, data, screen) + projectFailures;
+  let failed = reportFailures(fleet, results, data, screen) + (isProjectSaved ? 0 : 1);
   if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, data, screen));
   screen.endSteps();
   if (failed > 0) throw new Failure({ cause: `${failed} of the steps failed, see above`, fix: page('backups.md') });
@@ -124,9 +118,9 @@ async function listBackups({ nodes, running }: Fleet): Promise<void> {
     // Without the swarm, the list only lacks the volumes that have no backup.
     readStackData(running).catch(() => undefined),
   ]);
-  const volumes = expectedVolumes(nodes, data).map((name) => `volume ${name}`);
+  const volumes = expectedVolumes(nodes, data).map((name) => volumesText([name]));
   const folders = nodes.flatMap(({ backup }) => Object.keys(backup.folders ?? {})).map((path) => `folder ${path}`);
-  console.log(backupList(snapshots, [...volumes, ...new Set(folders)], new Date()));
+  console.log(backupList(snapshots, [...new Set([...volumes, ...folders])], new Date()));
 }
 
 async function readStackData(running: RunningEnvironment): Promise<StackData> {
@@ -175,7 +169,8 @@ function reportFailures(
   if (complete.length < results.length) return results.length - complete.length;
   const missing = unmentionedVolumes(expectedVolumes(nodes, data), complete);
   const fix = `check that a node has it, and run: ${commandLine('up', running.environment)}`;
-  for (const name of missing) screen.printResult('failed', withFix(`volume ${name}: no node has saved it`, fix));
+  for (const name of missing)
+    screen.printResult('failed', withFix(`${volumesText([name])}: no node has saved it`, fix));
   return missing.length;
 }
 
@@ -202,56 +197,6 @@ async function backUpNode(
   } catch (error) {
     screen.printResult('failed', messageOf(error));
     return undefined;
-  }
-}
-
-/**
- * Stores the project with Pulumi's state in the backup repository. Tries one node after another, until one succeeds.
- * @returns the number of failed steps: 0 or 1
- */
-async function storeProject({ nodes, running }: Fleet, screen: Screen): Promise<number> {
-  const { project, environment } = running;
-  const state = exportState(running);
-  const plain = archiveOf(project, environment, JSON.stringify(state, undefined, 4));
-  const archive = sealProject(plain, nodes[0].backup.password);
-  // Only a passphrase can be saved. Pulumi Cloud, or a cloud's key service, never gives out its key.
-  const aboutKey =
-    state.deployment?.secrets_providers?.type === 'passphrase'
-      ? 'and its passphrase'
-      : `but not the key of its secrets: ${page('teams.md#state-and-outputs')}`;
-  let refusals = 0;
-  for (const node of nodes) {
-    const result = await runOnNode(running, node, `${BACKUP_PROGRAM} store`, archive);
-    if (result.status === 0) {
-      screen.printResult('done', `project: ${sizeText(archive.length)} saved, with the state ${aboutKey}`);
-      return 0;
-    }
-    screen.printResult('failed', `${node.name}: the project could not be stored: ${textOf(result)}`);
-    // Gives up once the program has run and failed on two nodes. The fault is then in the storage, and every other node
-    // would wait for it as well.
-    const hasProgramRun = result.failure === undefined;
-    if (hasProgramRun) refusals++;
-    if (refusals === 2) break;
-  }
-  return 1;
-}
-
-/**
- * Returns the project's folder as a compressed archive, with a copy of Pulumi's state and of a passphrase that the user has
- * set: both may be kept outside of the folder.
- */
-function archiveOf(project: Project, environment: string, state: string): Buffer {
-  const copy = project.statePath('copy');
-  try {
-    mkdirSync(copy, { recursive: true, mode: 0o700 });
-    const options = { mode: 0o600 };
-    writeFileSync(path.join(copy, `${environment}.json`), state, options);
-    const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = process.env;
-    const passphrase = given ?? (file ? requireBytes(path.resolve(project.folder, file)) : undefined);
-    if (passphrase !== undefined) writeFileSync(path.join(copy, 'passphrase'), passphrase, options);
-    return packProject(project.folder);
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
   }
 }
 

@@ -4,14 +4,15 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { tarCall } from '../../core/tar';
+import { sizeText } from '../../core/text/sizes';
 import { DECRYPT_PROJECT, ENCRYPTED_PROJECT, encryptProject } from '../../operations/backup/keys';
 
 /** Top-level folders that can be recreated. Deeper folders with these names belong to applications, and are packed. */
 const LEFT_OUT = ['node_modules', '.git', 'dist', 'coverage'];
 const MAX_PROJECT_BYTES = 2 ** 30;
 
-/** @throws Error unless the archive has every file */
-export function packProject(folder: string): Buffer {
+/** @throws Error unless the archive has every file, and at most `maxBytes` */
+export function packProject(folder: string, maxBytes = MAX_PROJECT_BYTES): Buffer {
   const { args, ...call } = tarCall(
     readdirSync(folder).filter((name) => !LEFT_OUT.includes(name)),
     '--gzip',
@@ -19,8 +20,9 @@ export function packProject(folder: string): Buffer {
   const { status, stdout, stderr, error } = spawnSync('tar', args, {
     ...call,
     cwd: folder,
-    maxBuffer: MAX_PROJECT_BYTES,
+    maxBuffer: maxBytes,
   });
+  if (error?.message.includes('ENOBUFS')) throw new Error(`the project's archive is larger than ${sizeText(maxBytes)}`);
   // GNU tar ends with 1 if a file has changed while it was read, and bsdtar after any error.
   const hasOnlyChanged = status === 1 && spawnSync('tar', ['--version'], { env: call.env }).stdout.includes('GNU tar');
   if (!error && (status === 0 || hasOnlyChanged)) return stdout;

@@ -12,6 +12,7 @@ import { home } from '../../core/command-line';
 import { Failure } from '../../core/errors';
 import { type RecordedFailure, recordedFailure } from '../../core/swarm/releases/unfinished';
 import { startContainers } from '../../operations/power/wake';
+import { sendProject } from '../data/project-backup';
 import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
 import { type CommandSettings } from '../project/settings-file';
@@ -91,7 +92,11 @@ async function upAndSummarize(
     process.exitCode = (await up({ ...target, options: rebuildOptions }, screen)).status;
     if (isFinished && process.exitCode === 0) target.project.noteFinished(target.environment);
   };
-  await showSummary(target, screen, run, { only, headStart, repair });
+  const conclude = async (running: RunningEnvironment): Promise<string[]> => {
+    if (screen.changed.size > 0) await sendProject(running, (await headStart.reusable())?.decrypted ?? [], screen);
+    return [];
+  };
+  await showSummary(target, screen, run, { only, headStart, repair, conclude });
 }
 
 interface RunOptions {

@@ -5,8 +5,9 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { StackDeclaration } from '../../components/stacks';
 import type { StackModel } from '../../core/compose/model';
+import { normalPath } from '../../core/compose/mounted';
 import type { Path } from '../../core/compose/yaml/source';
-import { declaredMounts } from '../../core/swarm/data/volumes/local';
+import { declaredMounts, isFolder } from '../../core/swarm/data/volumes/local';
 import { listedVolumes } from '../backup';
 import type { ApplicationEntry } from '../schema/application';
 
@@ -38,11 +39,13 @@ export function stackBackup(
 }
 
 /**
- * True if the stack mounts the volume, or may do so. Any name with the stack's prefix counts, as the volume for an
+ * True if the stack mounts the volume or folder, or may do so. Any name with the stack's prefix counts, as the volume for an
  * image's `VOLUME` is in no compose file.
  */
 function mayHaveVolume(stack: string, model: StackModel | undefined, name: string): boolean {
   if (!model || name.startsWith(`${stack}_`)) return true;
-  const mounts = Object.values(model.services).flatMap((service) => declaredMounts(stack, model, service));
-  return mounts.some(({ volume }) => volume === name);
+  const services = Object.values(model.services);
+  if (isFolder(name))
+    return services.some(({ volumes }) => volumes.some(({ source = '' }) => normalPath(source) === name));
+  return services.flatMap((service) => declaredMounts(stack, model, service)).some(({ volume }) => volume === name);
 }

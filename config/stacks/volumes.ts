@@ -74,16 +74,17 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
     Object.values(model.services).flatMap((service) => service.volumes.map(({ source = '' }) => normalPath(source))),
   );
   // Besides names of volumes, `volumes` may have the key `default`, and mounted folders such as /srv/db.
-  const withPolicy = Object.keys(volumes).filter(
-    (name) => name !== DEFAULT_KEY && !(isFolder(name) && folders.includes(name)),
-  );
+  const isMountedFolder = (name: string): boolean => isFolder(name) && folders.includes(name);
+  const withPolicy = Object.keys(volumes).filter((name) => name !== DEFAULT_KEY && !isMountedFolder(name));
   // A name with the prefix of an unknown stack gets no warning, as the program may declare that stack as a separate
   // `ComposeStack`.
   const isMeantForStacks = (name: string): boolean =>
     !name.includes('_') ||
     stacks.some((stack) => name.startsWith(`${stack.name}_`)) ||
     known.some((volume) => volume.endsWith(`_${name}`));
-  const inBackup = Object.keys(backup?.volumes ?? {}).filter(isMeantForStacks);
+  const inBackup = Object.keys(backup?.volumes ?? {}).filter(
+    (name) => isMeantForStacks(name) && !isMountedFolder(name),
+  );
   const listed = inBackup.filter((name) => backup?.volumes[name] !== false);
   const excluded = inBackup.filter((name) => backup?.volumes[name] === false);
   return [

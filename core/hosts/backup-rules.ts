@@ -11,10 +11,11 @@ export const schedule: TextRule = {
   error: 'must be hourly, or a time such as "03:00", optionally after days of the week: "Mon,Thu 03:00"',
 };
 
-/** Names that Docker accepts for volumes. */
+/** Accepts the names that Docker accepts for volumes, and absolute paths. */
 export const volumeName: TextRule = {
-  isGood: (text) => /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/.test(text),
-  error: 'must be the name of a volume, as `docker volume ls` shows it',
+  isGood: (text) => /^([a-zA-Z0-9][a-zA-Z0-9_.-]+|(\/[^/\n]+)+)$/.test(text),
+  error:
+    'must be the name of a volume, as `docker volume ls` shows it, or the path of a mounted folder without a trailing slash',
 };
 
 const variableName: TextRule = {

@@ -22,9 +22,9 @@ export const volumeBackup = object(
     after,
     pause: setting(
       boolean,
-      'Whether containers that use the volume are paused while it is read. Without a pause, the files of a database may not fit ' +
-        'together.',
-      { default: true },
+      'By default, the containers of a volume are paused if it keeps changing while it is read. `false` saves the files as they ' +
+        'are, which may damage the copy of a database. `true` also pauses a very large volume whose files are only added or removed.',
+      { example: false },
     ),
   },
 );
@@ -112,18 +112,18 @@ export const backup = {
     }),
     volumes: setting(
       map(volumeBackup),
-      'Options of volumes, by name. The volumes of stacks need no entry. A listed ' +
+      'Options of volumes, by name, and of folders that pin a service, by path. Those of stacks need no entry. A listed ' +
         'volume is always saved, and the backup fails if no machine has it.',
     ),
     excludedVolumes: setting(list(text), 'Names of volumes that are neither saved, nor restored with the environment.'),
-    folders: setting(map(folderBackup), 'Folders to back up, by path.'),
+    folders: setting(map(folderBackup), 'Further folders to back up, by path. Those that pin a service need no entry.'),
     onFailure: setting(text, 'URL that gets a POST request with the reason when a backup has failed.', {
       secret: true,
       example: 'https://ntfy.example.org/swarm',
     }),
     onSuccess: setting(
       text,
-      'URL that gets a POST request after each backup without failures, for monitors that notice its absence.',
+      'URL that gets a POST request once all nodes have saved their data, for monitors that notice its absence.',
       { secret: true, example: 'https://hc.example.org/ping/1f0c' },
     ),
   },

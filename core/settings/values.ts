@@ -131,7 +131,7 @@ export interface VolumeBackup {
   before?: string;
   /** Command to run after the backup, even if it has failed. */
   after?: string;
-  /** Whether containers that use the volume are paused while it is read. Without a pause, the files of a database may not fit together. Default: true. */
+  /** By default, the containers of a volume are paused if it keeps changing while it is read. `false` saves the files as they are, which may damage the copy of a database. `true` also pauses a very large volume whose files are only added or removed. */
   pause?: boolean;
 }
 
@@ -593,15 +593,15 @@ export interface BackupInputs {
   pauseSeconds?: number;
   /** Time limit of each command under `before` and `after`. Default: 3600. */
   hookSeconds?: number;
-  /** Options of volumes, by name. The volumes of stacks need no entry. A listed volume is always saved, and the backup fails if no machine has it. */
+  /** Options of volumes, by name, and of folders that pin a service, by path. Those of stacks need no entry. A listed volume is always saved, and the backup fails if no machine has it. */
   volumes?: Record<string, VolumeBackup>;
   /** Names of volumes that are neither saved, nor restored with the environment. */
   excludedVolumes?: string[];
-  /** Folders to back up, by path. */
+  /** Further folders to back up, by path. Those that pin a service need no entry. */
   folders?: Record<string, FolderBackup>;
   /** URL that gets a POST request with the reason when a backup has failed. */
   onFailure?: string;
-  /** URL that gets a POST request after each backup without failures, for monitors that notice its absence. */
+  /** URL that gets a POST request once all nodes have saved their data, for monitors that notice its absence. */
   onSuccess?: string;
 }
 

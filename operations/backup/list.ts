@@ -52,8 +52,8 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
 }
 
 /**
- * Returns a line for each restored backup, a warning for each volume that has started empty, and a line
- * about the restored volumes that no service mounts yet.
+ * Returns a line for each restored backup and each share that was left alone, a warning for each volume that has started
+ * empty, and a line about the restored volumes that no service mounts yet.
  * @param surviving names of the volumes that the machines still had
  */
 export function restoreResult(
@@ -68,15 +68,21 @@ export function restoreResult(
     ({ kind, name, machine, time }) =>
       `${kind} ${name} on ${machine} has the data of ${time} (${formatAge((now.getTime() - Date.parse(time)) / 1000)})`,
   );
+  const leftAlone = [...new Set(machines.flatMap((machine) => machine.surviving ?? []))];
+  const kept = leftAlone.map((name) => {
+    const command = commandLine('restore', environment, '--volume', name);
+    return `${volumesText([name])} keeps its files, as its storage has survived; to replace them by the backup: ${command}`;
+  });
+  const withData = [...surviving, ...leftAlone, ...backups.map(({ name }) => name)];
   const empty = [...new Set(specs.flatMap((spec) => dataVolumes(spec, specs)))]
-    .filter((name) => !isFolder(name) && !surviving.includes(name) && !backups.some((backup) => backup.name === name))
+    .filter((name) => !isFolder(name) && !withData.includes(name))
     .map((name) => {
       const warning = `warning: volume ${name} has started empty`;
       if (!machines.some(({ unlisted }) => unlisted.includes(name))) return `${warning}, as it has no backup`;
       const fix = `to restore an earlier backup of it: ${commandLine('restore', environment, '--volume', name)}`;
       return withFix(`${warning}, as it is no longer backed up`, fix);
     });
-  return [...restored.sort(), ...empty.sort(), ...waitingLines(backups, specs)];
+  return [...restored.sort(), ...kept.sort(), ...empty.sort(), ...waitingLines(backups, specs)];
 }
 
 /**

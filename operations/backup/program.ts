@@ -6,18 +6,25 @@ import { StepError } from '../../core/errors';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type Cause } from '../../core/swarm/cause';
+import { encodeFolder } from '../../core/swarm/data/backup-notes';
 import installedProgram from './old-formats/installed-program.sh';
 import oldSnapshots from './old-formats/snapshots.sh';
+import changes from './program/changes.sh';
 import common from './program/common.sh';
 import definition from './program/definition.sh';
 import hooks from './program/hooks.sh';
+import inventory from './program/inventory.sh';
 import main from './program/main.sh';
 import pause from './program/pause.sh';
+import project from './program/project.sh';
+import read from './program/read.sh';
+import report from './program/report.sh';
 import repository from './program/repository.sh';
 import restore from './program/restore.sh';
 import run from './program/run.sh';
 import save from './program/save.sh';
 import selection from './program/selection.sh';
+import snapshot from './program/snapshot.sh';
 import tags from './program/tags.sh';
 import volumes from './program/volumes.sh';
 import { warningsIn } from './result';
@@ -33,11 +40,17 @@ export const PROGRAM_TEXT = [
   repository,
   definition,
   volumes,
+  inventory,
   selection,
   tags,
   hooks,
+  changes,
   pause,
+  snapshot,
+  read,
   save,
+  project,
+  report,
   run,
   restore,
   oldSnapshots,
@@ -62,7 +75,9 @@ const LIST_SECONDS = 600;
 /** The commands of program/restore.sh, and how messages name them. */
 const STEPS = {
   require_no_swarm: 'restoring',
+  has_survived: 'checking',
   fetch_volume: 'downloading',
+  fetch_folder: 'downloading',
   place_volume: 'restoring',
   place_folder: 'restoring',
   verify: 'verifying',
@@ -86,10 +101,11 @@ export function restoreStep(
   ssh: BackupMachine,
   command: keyof typeof STEPS,
   restoreId: string,
-  { kind, name, snapshot, source }: Restoration,
+  backup: Restoration,
   signal: AbortSignal,
 ): Promise<string> {
-  const words = [command, restoreId, snapshot, source, name];
+  const { kind, name } = backup;
+  const words = [command, restoreId, backup.snapshot, backup.source, encodeFolder(name)];
   return runProgram(ssh, `${STEPS[command]} the ${kind} ${name}`, words, RESTORE_SECONDS, signal);
 }
 

@@ -3,6 +3,7 @@
  * line with the number of failures, and then lines such as `volume shop_data: failed: <cause>`.
  */
 import { type Cause } from '../../core/swarm/cause';
+import { volumesText } from '../../core/swarm/data/volumes/local';
 
 export interface BackupResult {
   finished: Date;
@@ -24,7 +25,7 @@ export function parseResult(text: string): BackupResult | undefined {
  * repository of its own.
  */
 export function unmentionedVolumes(volumes: readonly string[], results: readonly BackupResult[]): string[] {
-  return volumes.filter((name) => !results.some((result) => mentions(result, `volume ${name}`)));
+  return volumes.filter((name) => !results.some((result) => mentions(result, volumesText([name]))));
 }
 
 /** @param item `volume <name>` or `folder <path>` */

@@ -1,9 +1,12 @@
 /**
  * Parses restic's list of snapshots, and finds the backups of volumes and folders in it. The backup program (program/)
- * describes each snapshot by tags of the form `<key>:<value>`, such as `volume:shop_data` or `live:shop_db.1`.
+ * describes each snapshot by tags of the form `<key>:<value>`, such as `volume:shop_data` or `live:shop_db.1`. A folder
+ * that pins a service counts as a volume, as in `volume:/srv/data`. Other folders have the key `folder`.
  */
+import { unescape } from 'node:querystring';
 import { isRecord } from '../../core/records';
-import { UNRECORDED, upgradeTags } from './old-formats/snapshots';
+import { isFolder } from '../../core/swarm/data/volumes/local';
+import { UNRECORDED, upgradeTags, withoutRejected } from './old-formats/snapshots';
 
 /** A snapshot, as `restic snapshots --json` lists it. */
 export interface Snapshot {
@@ -29,8 +32,10 @@ export interface Restoration {
   /** Name of the machine that made the backup. */
   machine: string;
   time: Date;
-  /** Whether a container ran on the volume. Unknown for folders, and if the snapshot doesn't say. */
+  /** Whether a container ran on it. Unknown for folders that pin no service, and if the snapshot doesn't say. */
   usage: 'in use' | 'not in use' | 'unknown';
+  /** Set if its files were on a network share. */
+  isShared?: true;
   /** Set if its files have no content. */
   isEmpty?: true;
 }
@@ -38,7 +43,7 @@ export interface Restoration {
 /** The snapshot of a volume has its definition in this folder, beside its files. */
 const DEFINITIONS = '/var/lib/pulumi-swarm/backup/definitions/';
 
-/** Returns the complete snapshots of a list. @throws SyntaxError if the text is no JSON */
+/** Returns the snapshots of a list that a restore may use. @throws SyntaxError if the text is no JSON */
 export function parseSnapshots(json: string): Snapshot[] {
   const list: unknown = JSON.parse(json);
   // restic prints null if there are none.
@@ -46,14 +51,32 @@ export function parseSnapshots(json: string): Snapshot[] {
     id: String(entry.id),
     time: String(entry.time),
     hostname: String(entry.hostname),
-    tags: upgradeTags(String(entry.id), Array.isArray(entry.tags) ? entry.tags.map(String) : []),
+    tags: upgradeTags(String(entry.id), Array.isArray(entry.tags) ? entry.tags.map(String).map(decodeFolder) : []),
     paths: Array.isArray(entry.paths) ? entry.paths.map(String) : [],
     bytes: bytesOf(entry),
   }));
-  // After a failed backup, a note with the tags `unfinished` and `rejects:<id>` names the incomplete snapshots
-  // (`reject_incomplete` in program/save.sh). Older versions of restic give only the start of an id.
-  const rejected = all.flatMap((snapshot) => tagValues(snapshot, 'rejects'));
-  return all.filter(({ id, tags }) => !tags.includes('unfinished') && !rejected.some((start) => id.startsWith(start)));
+  return withoutRejected(withoutUnconfirmed(all));
+}
+
+/**
+ * A snapshot with the tag `unconfirmed` counts once a note with the tag `confirms:<id>` names it (program/snapshot.sh).
+ * Drops the notes too. Older versions of restic give them only the start of an id.
+ */
+function withoutUnconfirmed(all: readonly Snapshot[]): Snapshot[] {
+  const confirmed = new Set(all.flatMap((note) => tagValues(note, 'confirms')).map(shortId));
+  return all.filter((snapshot) => {
+    if (tagValues(snapshot, 'confirms').length > 0) return false;
+    return tagValues(snapshot, 'unconfirmed').length === 0 || confirmed.has(shortId(snapshot.id));
+  });
+}
+
+function shortId(id: string): string {
+  return id.slice(0, 8);
+}
+
+/** Reverses `encodeFolder` in a tag that names a folder. Keeps what isn't validly encoded. */
+function decodeFolder(tag: string): string {
+  return /^(volume|retires):\//.test(tag) ? unescape(tag) : tag;
 }
 
 function bytesOf({ tags, summary }: Record<string, unknown>): number | undefined {
@@ -90,20 +113,20 @@ export function snapshotsUntil(snapshots: readonly Snapshot[], before?: Date): S
 /** Returns undefined for a snapshot of neither a volume nor a folder. */
 export function restorationOf(snapshot: Snapshot): Restoration | undefined {
   const has = (key: string): boolean => tagValues(snapshot, key).length > 0;
-  const kind = has('volume') ? 'volume' : 'folder';
-  const [name] = tagValues(snapshot, kind);
+  const [name] = tagValues(snapshot, has('volume') ? 'volume' : 'folder');
   const source = snapshot.paths.find((path) => !path.startsWith(DEFINITIONS));
   if (name === undefined || source === undefined) return undefined;
-  const usageWithoutLiveTag = kind === 'folder' || snapshot.tags.includes(UNRECORDED) ? 'unknown' : 'not in use';
+  const usageWithoutLiveTag = has('folder') || snapshot.tags.includes(UNRECORDED) ? 'unknown' : 'not in use';
   const usage = has('live') ? 'in use' : usageWithoutLiveTag;
   return {
-    kind,
+    kind: isFolder(name) ? 'folder' : 'volume',
     name,
     snapshot: snapshot.id,
     source,
     machine: snapshot.hostname,
     time: new Date(snapshot.time),
     usage,
+    ...(snapshot.tags.includes('shared') && { isShared: true }),
     ...(snapshot.bytes === 0 && { isEmpty: true }),
   };
 }
@@ -136,11 +159,11 @@ export function currentVolumes(snapshots: readonly Snapshot[]): string[] {
  * `written` was made while no container ran, so the images come from the machine's last backup without that tag.
  */
 export function writersOf(
-  { kind, name, time, machine }: Restoration,
+  { name, time, machine }: Restoration,
   snapshots: readonly Snapshot[],
 ): Record<string, string> {
   const last = oldestFirst(snapshotsUntil(snapshots, time)).findLast(
-    (one) => one.hostname === machine && one.tags.includes(`${kind}:${name}`) && tagValues(one, 'written').length === 0,
+    (one) => one.hostname === machine && restorationOf(one)?.name === name && tagValues(one, 'written').length === 0,
   );
   return Object.fromEntries((last ? tagValues(last, 'image') : []).map((tag) => tag.split('=', 2) as [string, string]));
 }

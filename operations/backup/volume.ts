@@ -1,4 +1,4 @@
-/** Restores one volume on a node of a running swarm: list the snapshots, choose one, download it, swap it in. */
+/** Restores one volume or folder on a node of a running swarm: list the snapshots, choose one, download it, swap it in. */
 import { type BackupMachine, restoreStep } from './program';
 import { type Restoration } from './snapshots';
 
@@ -7,7 +7,7 @@ export { listSnapshots } from './program';
 export { formatTime, type Restoration, type Snapshot } from './snapshots';
 
 /**
- * Downloads a backup into a staging folder on Docker's disk, and compares it with the repository. Neither creates nor
+ * Downloads a backup into a staging folder on the same disk, and compares it with the repository. Neither creates nor
  * changes the volume, so its service may run. Does nothing if this restore has downloaded it before.
  * @param restoreId part of a file name; the same for all tries of one restore, and another for the next restore
  * @throws StepError if the backup can't be read, or the disk has no room
@@ -18,7 +18,7 @@ export async function fetchVolume(
   restoration: Restoration,
   signal: AbortSignal,
 ): Promise<void> {
-  await restoreStep(ssh, 'fetch_volume', restoreId, restoration, signal);
+  await restoreStep(ssh, `fetch_${restoration.kind}`, restoreId, restoration, signal);
 }
 
 /**
@@ -34,5 +34,5 @@ export async function placeVolume(
   restoration: Restoration,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  return (await restoreStep(ssh, 'place_volume', restoreId, restoration, signal)) || undefined;
+  return (await restoreStep(ssh, `place_${restoration.kind}`, restoreId, restoration, signal)) || undefined;
 }

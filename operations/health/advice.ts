@@ -1,11 +1,7 @@
 /** Advises on risks that aren't problems yet: volumes without backups, unlimited logs, and missing alarms. */
 import { commandLine, page } from '../../core/command-line';
-import { normalPath } from '../../core/compose/mounted';
 import { type ServiceSpec } from '../../core/docker/types';
-import { grouped } from '../../core/records';
 import { mountedData } from '../../core/swarm/data/inventory';
-import { isWithin } from '../../core/swarm/data/paths';
-import { isFolder } from '../../core/swarm/data/volumes/local';
 import { dataVolumes } from '../../core/swarm/data/volumes/location';
 import { hasUnlimitedLog, type LogDefault } from '../../core/swarm/services/log-limit';
 import { isAnyJob } from '../../core/swarm/services/mode';
@@ -20,11 +16,7 @@ const RECEIVER = /^VISUALIZER_(NTFY_URL|WEBHOOK_URL|MAIL_TO)(_FILE)?=./;
  * @param logDefaults the default log settings of each engine that has answered
  */
 export function adviceOn(
-  {
-    name: environment,
-    backupNodes,
-    backedUpFolders,
-  }: Pick<DeclaredEnvironment, 'name' | 'backupNodes' | 'backedUpFolders'>,
+  { name: environment, backupNodes }: Pick<DeclaredEnvironment, 'name' | 'backupNodes'>,
   specs: readonly ServiceSpec[],
   logDefaults: readonly LogDefault[],
 ): Finding[] {
@@ -33,26 +25,13 @@ export function adviceOn(
   const storage = specs.flatMap((spec) => dataVolumes(spec, specs));
   // A volume may be bound to a folder of its node. `storage` then has the folder, which is the volume's `device`.
   const bound = specs.flatMap((spec) => mountedData({ spec })).filter(({ device = '' }) => storage.includes(device));
-  // A folder has a backup if backup.folders covers it. A volume counts as saved whenever backups are set up, as it then
-  // lacks a backup only if the user has left it out.
-  const hasBackup = (name: string): boolean =>
-    isFolder(name) ? backedUpFolders.some((saved) => isWithin(name, normalPath(saved))) : backupNodes.length > 0;
-  const unsaved = storage.flatMap((name) => {
-    // A bound folder is reported under the name of its volume. A backup of either is enough.
-    const { source = name } = bound.find(({ device }) => device === name) ?? {};
-    return [name, source].some(hasBackup) ? [] : source;
-  });
-  for (const [key, names] of grouped([...new Set(unsaved)].sort(), (name) =>
-    isFolder(name) ? 'folders' : 'volumes',
-  )) {
-    const remedy = key === 'folders' ? 'list each under backup.folders' : 'add a backup section';
-    const fix = `${remedy}, or mark each as disposable; see ${page('backups.md')}`;
-    findings.push({
-      severity: 'advice',
-      code: 'no-backup',
-      cause: `${key} without a backup: ${names.join(', ')}`,
-      fix,
-    });
+  // A bound folder is reported under the name of its volume.
+  const names = new Set(storage.map((name) => bound.find(({ device }) => device === name)?.source ?? name));
+  // With backups, data only lacks one if the user has left it out.
+  if (backupNodes.length === 0 && names.size > 0) {
+    const cause = `volumes without a backup: ${[...names].sort().join(', ')}`;
+    const fix = `add a backup section, or mark each as disposable; see ${page('backups.md')}`;
+    findings.push({ severity: 'advice', code: 'no-backup', cause, fix });
   }
   // Jobs are left out, as the log of a job ends with its run.
   const growing = specs.filter((spec) => !isAnyJob(spec) && logDefaults.some((one) => hasUnlimitedLog(spec, one)));

@@ -59,8 +59,6 @@ export interface DeclaredEnvironment {
   localPorts?: ReadonlyMap<number, number>;
   /** The nodes that make backups. */
   backupNodes: readonly MachineEndpoint[];
-  /** Paths of the folders that have backups. */
-  backedUpFolders: readonly string[];
   /** True if a restore of this checkout isn't finished. Default: false. */
   isRestoring?: boolean;
   /** Absent without backups. */

@@ -6,9 +6,9 @@
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { contentOf } from '../../core/swarm/data/places';
-import { removeCommand } from '../../core/swarm/data/volumes/advice';
+import { folderMove, removeCommand } from '../../core/swarm/data/volumes/advice';
 import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/data/volumes/handover';
-import { isLocal } from '../../core/swarm/data/volumes/local';
+import { isFolder, isLocal } from '../../core/swarm/data/volumes/local';
 import { liveNodes } from '../../core/swarm/data/volumes/location';
 import { replicasBeforeStop } from '../../core/swarm/data/volumes/marks';
 import { nameOf } from '../../core/swarm/nodes';
@@ -56,6 +56,7 @@ export async function moveVolume(swarm: VolumeSwarm, move: Move): Promise<void> 
 
 /** Refuses the move, or brings the services' images to the target. Stops no service. */
 async function prepareMove(swarm: VolumeSwarm, { volume, to, from }: Move): Promise<MovePlan> {
+  if (isFolder(volume)) throw refusal(volume, 'it is a folder of a node', folderMove(volume));
   const snapshot = await swarm.snapshot();
   const target = swarm.nodeNamed(to, snapshot);
   const found = await swarm.volumesOn(snapshot.nodes);

@@ -1,6 +1,6 @@
 /**
- * Restores one volume from a backup on a running swarm. If its services have to move to another node for that, their
- * other volumes are restored there too. ./handover.ts stops and starts the services.
+ * Restores one volume or folder from a backup on a running swarm. If its services have to move to another node for that,
+ * their other volumes and folders are restored there too. ./handover.ts stops and starts the services.
  */
 import { hasDigest } from '../../core/compose/image';
 import { page } from '../../core/command-line';
@@ -50,8 +50,10 @@ export async function restoreVolume(
   backupsOf(snapshots, request);
   const { target, handover: planned } = await plan(swarm, await swarm.snapshot(), request);
   const node = swarm.nameOf(target);
-  await assertFoldersThere(swarm, request.volume, planned, target);
-  const backups = planned.volumes.map((volume) => chooseBackup(snapshots, { ...request, node }, volume));
+  const folders = await foldersToRestore(swarm, snapshots, request, planned, target);
+  const backups = [...folders, ...planned.volumes].map((volume) =>
+    chooseBackup(snapshots, { ...request, node }, volume),
+  );
   const withOldPasswords = (await Promise.all(backups.map((backup) => warnOfPasswords(swarm, backup, planned)))).flat();
   const { ssh } = await swarm.connect(target);
   const id = new Date().toISOString();
@@ -78,6 +80,7 @@ export async function restoreVolume(
     context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)} (${age})`);
     if (!kept) continue;
     context.info(`the previous content is kept in ${kept}`);
+    if (backup.kind === 'folder') continue;
     context.info(
       `to delete the previous content: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`,
     );
@@ -88,18 +91,25 @@ export async function restoreVolume(
 }
 
 /**
- * Looks only at the target, as the service's old node may be lost.
+ * Returns the folders that are restored, parents first: the requested one, and those of the moving services that have a
+ * backup and no node any more. The user has to copy any other folder.
  * @throws StepError if a service would come to the target without the files of a folder that it writes to
  */
-async function assertFoldersThere(
+async function foldersToRestore(
   swarm: VolumeSwarm,
-  volume: string,
+  snapshots: readonly Snapshot[],
+  { volume, before }: VolumeRestore,
   { folders = [] }: Handover,
   target: ApiNode,
-): Promise<void> {
+): Promise<string[]> {
   const { environment, agreements } = swarm;
   const reader = new NodeReader(swarm.machineOf, swarm.context.signal);
-  for (const source of folders.filter((folder) => !agreements.allowsStartWithout(folder))) {
+  const snapshot = await swarm.snapshot();
+  const isLost = (folder: string): boolean => !liveNodes(folder, snapshot).some(isReady);
+  const saved = folders.filter(
+    (folder) => folder === volume || (isLost(folder) && liveBackupsOf(snapshots, folder, before).length > 0),
+  );
+  for (const source of folders.filter((folder) => !saved.includes(folder) && !agreements.allowsStartWithout(folder))) {
     const place = { kind: 'folder', source } as const;
     await reader.readDisks([target], [place]);
     if (contentOf(place, reader.disks.get(target.ID)) === 'files') continue;
@@ -110,9 +120,10 @@ async function assertFoldersThere(
     throw refusal(
       volume,
       `its service also writes to the folder ${source}, which has no files on ${node}`,
-      `copy or restore that folder first (${page('backups.md#restore')}); or create it, and start without its files: ${command}`,
+      `copy that folder first; or create it, and start without its files: ${command}`,
     );
   }
+  return saved.sort();
 }
 
 /**

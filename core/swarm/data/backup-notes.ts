@@ -1,59 +1,80 @@
 /**
  * Says which volumes of a stack a node backs up. A worker can't ask the swarm at night, so each node has a text file
  * for each stack, the "note", which operations/backup/program/selection.sh reads. Each line of a note has a keyword and
- * the name of a volume, such as `save shop_data`:
+ * the name of a volume, such as `save shop_data`. A folder that pins a service counts as a volume.
  * - `save`: the node saves the volume if it has it. The template `data-{{.Task.Slot}}` is written as `data-*`.
  * - `old`: the volume's services are pinned to other nodes, so a copy on this node is an old one.
  * - `skip`: the volume has no data of the stack, or its application leaves it out.
  * - `require`: the volume is known to exist, so a backup fails if no node saves it.
  * - `before`, `after`: a command of the volume's application follows, in Base64, as it may have any characters.
- * - `unpaused`: the volume's containers aren't paused.
+ * - `paused`, `unpaused`: the volume's application has set `pause` to true, or to false.
+ * - `database`: a well-known database keeps its files there, so no file may be added or removed during its backup.
  */
 import { createHash } from 'node:crypto';
 import type { ApiMount, ApiNode, ApiService } from '../../docker/types';
 import { grouped, ownValue } from '../../records';
+import type { VolumeBackup } from '../../settings/values';
 import type { SwarmSnapshot } from '../snapshot';
 import { stackOf, isInMemory } from '../specs';
 import { isDisposable } from './inventory';
-import { isOfSystem } from './paths';
+import { isDatabaseFolder, isOfSystem } from './paths';
 import { isTemplate, type Place, placeIn } from './places';
 import type { DataEntry, DataRecord } from './record';
-import { mountsIn } from './volumes/local';
+import { isFolder, nodeStorageOf } from './volumes/local';
 import { nodesWithDataOf } from './volumes/location';
 import { pinOf } from './volumes/marks';
+import { mountsOfReplicas } from './volumes/replicas';
 
-/** A service's mount of a named volume. */
+/** A service's mount of a named volume, or of a folder that pins it. */
 interface Use {
   service: ApiService;
   mount: ApiMount;
   place: Place;
 }
 
-/** Returns the text of a node's note for the record's stack. It is empty for a stack without named volumes. */
+/** Returns the text of a node's note for the record's stack. It is empty for a stack without such mounts. */
 export function backupNote(record: DataRecord, node: ApiNode, snapshot: SwarmSnapshot): string {
   const services = snapshot.services.filter(({ Spec }) => stackOf(Spec) === record.stack);
   const required = requiredVolumes(record, snapshot);
   const lines: string[] = [];
-  for (const [name, uses] of grouped(services.flatMap(usesOf), nameOnNodes)) {
+  for (const [volume, uses] of grouped(services.flatMap(usesOf), nameOnNodes)) {
+    const name = encodeFolder(volume);
     if (!uses.some((use) => isSaved(use, record))) {
       lines.push(`skip ${name}`);
       continue;
     }
     const isOld = uses.every(({ service }) => isPinnedElsewhere(service, node, snapshot));
     lines.push(`${isOld ? 'old' : 'save'} ${name}`);
-    if (required.includes(name)) lines.push(`require ${name}`);
-    lines.push(...optionLines(name, record));
+    if (required.includes(volume)) lines.push(`require ${name}`);
+    if (hasDatabase(uses, record)) lines.push(`database ${name}`);
+    lines.push(...optionLines(name, ownValue(record.backup?.volumes ?? {}, volume) ?? {}));
   }
   return lines.sort().join('\n');
 }
 
-function optionLines(volume: string, { backup }: DataRecord): string[] {
-  const { before, after, pause = true } = ownValue(backup?.volumes ?? {}, volume) ?? {};
+function optionLines(name: string, { before, after, pause }: VolumeBackup): string[] {
   const lines: string[] = [];
-  if (before) lines.push(`before ${volume} ${Buffer.from(before).toString('base64')}`);
-  if (after) lines.push(`after ${volume} ${Buffer.from(after).toString('base64')}`);
-  if (!pause) lines.push(`unpaused ${volume}`);
+  if (before) lines.push(`before ${name} ${Buffer.from(before).toString('base64')}`);
+  if (after) lines.push(`after ${name} ${Buffer.from(after).toString('base64')}`);
+  if (pause !== undefined) lines.push(`${pause ? 'paused' : 'unpaused'} ${name}`);
   return lines;
+}
+
+/**
+ * Returns the name of a volume or folder as the backup program has it. A path is percent-encoded like a URL, as names
+ * stand between spaces in notes, and between commas in restic's tags.
+ */
+export function encodeFolder(name: string): string {
+  if (!isFolder(name)) return name;
+  return name.replaceAll(/[^\w/.@+-]/gu, (character) =>
+    Buffer.from(character).toString('hex').replaceAll(/../g, '%$&'),
+  );
+}
+
+/** Goes by the path alone, as the stores that only their image identifies include MinIO, whose files are uploads. */
+function hasDatabase(uses: readonly Use[], { entries }: DataRecord): boolean {
+  const sources = uses.map(({ place }) => place.source);
+  return entries.some(({ source, path }) => sources.includes(source) && isDatabaseFolder(path, ''));
 }
 
 /** Returns a short text that changes with the note; undefined for an empty note, which is no file. */
@@ -75,9 +96,11 @@ export function requiredVolumes(record: DataRecord, snapshot: SwarmSnapshot): st
 
 function usesOf(service: ApiService): Use[] {
   const uses: Use[] = [];
-  for (const mount of mountsIn(service.Spec)) {
+  for (const mount of mountsOfReplicas(service.Spec)) {
     const place = placeIn(mount);
-    if (place?.kind === 'volume') uses.push({ service, mount, place });
+    if (!place) continue;
+    if (place.kind === 'volume' || nodeStorageOf(service.Spec).includes(place.source))
+      uses.push({ service, mount, place });
   }
   return uses;
 }

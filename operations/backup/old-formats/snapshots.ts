@@ -17,6 +17,15 @@ export function upgradeTags(id: string, tags: readonly string[]): readonly strin
 }
 
 /**
+ * Up to format 8, a snapshot counted unless it had the tag `unfinished`, or a note with that tag and `rejects:<id>` named
+ * it. Older versions of restic gave the note only the start of an id.
+ */
+export function withoutRejected<One extends { id: string; tags: readonly string[] }>(all: readonly One[]): One[] {
+  const rejected = all.flatMap(({ tags }) => tags.flatMap((tag) => /^rejects:(.+)/.exec(tag)?.[1] ?? []));
+  return all.filter(({ id, tags }) => !tags.includes('unfinished') && !rejected.some((start) => id.startsWith(start)));
+}
+
+/**
  * Returns what a restore tells the user about a snapshot with the tag {@link UNRECORDED}.
  * @param owners the machines that have a backup of the volume
  */

@@ -28,6 +28,11 @@ LOCK_SECONDS=7200
 INVENTORY_SECONDS=90
 # Longest wait for an NFS server, which the same restore may still be setting up.
 MOUNT_SECONDS=120
+# Reads of a volume that keeps changing: the first ones without a pause, and all.
+UNPAUSED_READS=2
+MAX_READS=5
+# From this number of files on, a pause takes seconds: restic checks 3,500 files a second on a lab machine.
+MANY_FILES=10000
 # Bytes that stay free on the storage: `restic prune` writes new files of 16 MiB before it deletes old ones.
 RESERVE=50000000
 
@@ -35,6 +40,9 @@ RESERVE=50000000
 . "$etc/settings" || exit
 RESTIC_KEY_HINT=$(cat "$state/key-id" 2>/dev/null)
 export RESTIC_KEY_HINT
+# Empty for other storage, whose address may contain a password. A saved folder may contain this one, which is left out.
+REPOSITORY_FOLDER=''
+[[ $RESTIC_REPOSITORY != /* ]] || REPOSITORY_FOLDER=${RESTIC_REPOSITORY%/}
 # Holds an `ssh` with the key and host key for the repository, if they are set.
 PATH=$etc/bin:$PATH:/usr/sbin:/sbin
 

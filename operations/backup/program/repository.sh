@@ -102,7 +102,7 @@ add_key() (
 )
 
 # snapshots: takes no lock, like everything that a restore does: a lost machine may have left one behind.
-snapshots() { open_repository && reconnecting restic snapshots --no-lock --json --tag "$ENVIRONMENT"; }
+snapshots() { open_repository && reconnecting restic snapshots --no-lock --json --tag "$ENVIRONMENT" --tag "$UNCONFIRMED"; }
 
 # leave_note TAGS: tells the other machines something, as the tags of a snapshot without data.
 leave_note() { echo note >"$state/note" && repository backup --quiet --host "$MACHINE" --tag "$1" "$state/note" >/dev/null; }
@@ -153,7 +153,7 @@ disk_of() {
 # check_disk: prints a warning if the repository is on the same disk as something that it should protect.
 check_disk() {
   local disk index name path paths=()
-  [[ $RESTIC_REPOSITORY == /* ]] && disk=$(disk_of "$RESTIC_REPOSITORY") && ! is_shared "$RESTIC_REPOSITORY" || return 0
+  [ -n "$REPOSITORY_FOLDER" ] && disk=$(disk_of "$RESTIC_REPOSITORY") && ! is_shared "$RESTIC_REPOSITORY" || return 0
   read_notes
   while read -r name; do
     is_among "$name" "${EXCLUDED[@]}" ||
@@ -173,24 +173,18 @@ check_disk() {
 # tidy: deletes old backups of all machines.
 tidy() {
   local list ids names name
-  list=$(repository snapshots --json --tag "$ENVIRONMENT" | sed 's/{"time"/\n&/g') || return
-  # An incomplete snapshot must not take the place of a day's good one. It stays for a while, as it may be all there is.
-  mapfile -t ids < <(grep -oP '"rejects:\K[0-9a-f]+' <<<"$list")
-  if [ ${#ids[@]} -gt 0 ]; then
-    repository tag --set "incomplete:$ENVIRONMENT" "${ids[@]}" || return
-    repository forget --tag "incomplete:$ENVIRONMENT" --keep-within 48h || return
-  fi
-  mapfile -t ids < <(grep '"tags":[^]]*,"unfinished"' <<<"$list" | field short_id)
-  if [ ${#ids[@]} -gt 0 ]; then repository forget "${ids[@]}" || return; fi
-  # See lineage_tags. A snapshot gets another id with its new tag, so this happens once.
-  mapfile -t ids < <(field short_id <<<"$list" | grep -xFf <(grep -oP '"follows:\K[0-9a-f]+' <<<"$list"))
+  settle_confirmations && list=$(snapshot_lines --tag "$ENVIRONMENT") && tidy_old_formats "$list" || return
+  # See lineage_tags. A snapshot gets another id with each new tag, and has its first id as `original`.
+  mapfile -t ids < <(grep -v '"kept"' <<<"$list" |
+    grep -Ef <(tag_values follows <<<"$list" | sed 's/^/"(id|original)":"/') | field short_id)
   if [ ${#ids[@]} -gt 0 ]; then repository tag --add kept "${ids[@]}" || return; fi
-  repository forget --tag "inventory:$ENVIRONMENT" --keep-last 1 || return
+  # A machine leaves up to three in one backup, and report.sh needs those of the previous one.
+  repository forget --tag "inventory:$ENVIRONMENT" --keep-last 6 || return
   # Name by name, as the other tags and the paths of a volume change over time.
-  mapfile -t names < <(grep -oP '"tags":[^]]*?,"\K(volume|folder):[^"]+' <<<"$list" | sort --unique)
+  mapfile -t names < <(grep -oP '"tags":[^]]*?"\K(volume|folder):[^"]+' <<<"$list" | sort --unique)
   for name in "${names[@]}"; do forget_old --tag "$ENVIRONMENT,$name" --group-by host || return; done
   forget_old --tag "$ENVIRONMENT" --path "$state/swarm" || return
-  forget_old --tag "$ENVIRONMENT" --path "$state/project.tar" || return
+  forget_old --tag "$ENVIRONMENT" --path "$PROJECT" || return
   [ -z "$(find "$state/pruned" -mtime "-$PRUNE_DAYS" 2>/dev/null)" ] || return 0
   repository prune && touch "$state/pruned"
 } >/dev/null

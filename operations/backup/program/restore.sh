@@ -94,7 +94,7 @@ swap_contents() {
   if [ ! -e "$record.copied" ]; then
     rm -rf "$2/.restore" "$3"
     if has_files "$2"; then
-      require_room "$(du --summarize --block-size=1 "$2" | cut -f 1)" "${3%/*}"
+      require_room "$(du --summarize --block-size=1 "$2" | cut -f 1)" "${3%/*}/"
       cp -aT "$2" "$3" && sync --file-system "$3" && remember kept "$3" >/dev/null || return
     fi
     cp -aT "$1" "$2/.restore" || { rm -rf "$2/.restore"; return 1; }
@@ -117,27 +117,71 @@ require_no_swarm() {
       "take it out first: log in to $MACHINE, and run there: docker swarm leave --force"
 }
 
-place_folder() {
-  local source=$3 target=$3 disk stage put=swap_folder
+# has_survived: prints `yes` if a network share, or a disk that is mounted at the folder, still has files. Such storage
+# outlives its machines, so its files are newer than their backup.
+has_survived() {
+  local folder mounted=/run/swarm-backup/$4
+  begin_restore "$1" "$2"
+  # An interrupted restore may have put them there.
+  [ ! -e "$record.fetched" ] && [ ! -e "$record.stage" ] || return 0
+  if is_folder "$4"; then
+    folder=$(decoded "$4")
+  else
+    has_volume "$4" || reconnecting restic dump --no-lock "$2" "$state/definitions/$4" | create_volume ||
+      stop 'the volume could not be created'
+    case $(volume_kind "$4") in
+      mount) mount_volume "$4" "$mounted" && folder=$mounted ;;
+      bind) folder=$(volume_folder "$4") ;;
+      *) return 0 ;;
+    esac || exit
+  fi
+  if is_shared "$folder" || mountpoint --quiet "$folder"; then
+    find -H "$folder" -name '.restore*' -prune -o ! -type d -printf yes -quit
+  fi
+  [ "$folder" != "$mounted" ] || { umount "$mounted" && rmdir "$mounted"; }
+}
+
+# fetch_folder: sets `target`, where the files go, and `stage`, where they are downloaded to.
+fetch_folder() {
+  local path disk
+  path=$(decoded "$4") target=$3
   begin_restore "$1" "$2"
   # SOURCE differs from NAME if that was a link. A link or folder that this machine has decides where the files go.
-  if [ -e "$4" ] || [ -L "$4" ]; then target=$4; fi
+  if [ -e "$path" ] || [ -L "$path" ]; then target=$path; fi
   target=$(remember target "$(readlink --canonicalize-missing "$target")") || exit
+  [[ $REPOSITORY_FOLDER != "$target"/* ]] || stop 'the repository of the backups is inside it' 'move the repository, or restore single files'
   # On the same disk, so that moving the files takes no time.
   disk=${target%/*}
   until [ -d "$disk/" ]; do disk=${disk%/*}; done
   stage=$disk/.restore-$key
-  ! mountpoint --quiet "$target" || put=move_entries stage=$target/.restore
+  if mountpoint --quiet "$target" && ! has_files "$target"; then stage=$target/.restore; fi
   stage=$(remember stage "$stage") || exit
+  [ -e "$record" ] || download_once "$2" "$3" "$stage"
+}
+
+place_folder() {
+  local path stage target
+  path=$(decoded "$4")
+  fetch_folder "$@" || exit
   if [ ! -e "$record" ]; then
-    [ "$put" = swap_folder ] || [ -e "$record.fetched" ] || ! has_files "$target" ||
-      stop "$target is a mounted disk with data" 'empty it first'
-    download_once "$2" "$source" "$stage"
-    { make_parents "$target" "$stage" && "$put" "$stage$source" "$target"; } || stop 'its files could not be moved into place'
-    [ -e "$4" ] || { make_parents "$4" "$stage" && ln -s "$target" "$4"; } || exit
+    require_unused "$4"
+    if [ "$stage" = "$target/.restore" ]; then
+      move_entries "$stage$3" "$target"
+    elif mountpoint --quiet "$target"; then
+      swap_contents "$stage$3" "$target" "$target.before-restore-$key"
+    else
+      make_parents "$target" "$stage" && swap_folder "$stage$3" "$target"
+    fi || stop 'its files could not be moved into place'
+    [ -e "$path" ] || { make_parents "$path" "$stage" && ln -s "$target" "$path"; } || exit
     note_step "$record" "$target"
   fi
   end_restore "$stage"
+}
+
+require_unused() {
+  local users
+  users=$(users_of "$1" | xargs) || exit
+  [ -z "$users" ] || stop "it is in use by $users" 'stop that first'
 }
 
 # volume_stage: prints a folder on the disk of Docker's volumes, so that moving the files takes no time.
@@ -154,11 +198,10 @@ fetch_volume() {
 }
 
 place_volume() {
-  local name=$4 stage users target mounted=/run/swarm-backup/$4
+  local name=$4 stage target mounted=/run/swarm-backup/$4
   fetch_volume "$@" && stage=$(volume_stage) || exit
   if [ ! -e "$record" ]; then
-    users=$(users_of "$name" | xargs) || exit
-    [ -z "$users" ] || stop "it is in use by $users" 'stop that first'
+    require_unused "$name"
     has_volume "$name" || recreate_volume "$name" "$stage$state/definitions/$name" || stop 'the volume could not be created'
     case $(volume_kind "$name") in
       plugin)

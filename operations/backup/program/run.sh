@@ -3,6 +3,9 @@
 
 results=()
 failures=0
+# Set by save_everything: when this backup began, the machine's id in the swarm, `yes` on the machine that is_first, and
+# the volumes that some machine has to save.
+start='' node_id='' first='' expected=()
 
 # is_first: true on one machine of the swarm, which does what is needed once: the first manager by its id that isn't the
 # leader, or the leader if there is no other. A manager whose engine stands still for a moment (see save_swarm) counts as
@@ -38,14 +41,6 @@ attempt() {
   while read -r warning; do add_result "$1: warning: $warning"; done <"$scratch/warnings"
 }
 
-# report URL: sends the results. The URL may contain a key, so it is no argument.
-report() {
-  [ -n "$1" ] || return 0
-  printf '%s\n' "$ENVIRONMENT, $MACHINE: $2" "${results[@]}" |
-    curl --silent --show-error --fail --max-time 30 --config <(printf 'url = "%s"\n' "$1") --data-binary @- >/dev/null ||
-    echo 'the report could not be sent' >&2
-}
-
 # plan: notes when the schedule wants the next backup, for `status` and for alarms (stacks/home/visualizer).
 plan() {
   local next
@@ -67,39 +62,37 @@ save_volumes() {
     esac
   done <"$scratch/output"
   step 'noting the volumes that stacks have given up' retire_volumes "${mounted[@]}"
-  if [ -n "${mounted[*]}${unmounted[*]}${notes[*]}${VOLUMES[*]}" ]; then
-    step 'listing its volumes' publish_inventory "${mounted[@]/#/has:}" "${unmounted[@]/#/unmounted:}"
-  fi
-  for name in "${mounted[@]}" "${old[@]}"; do attempt "volume $name" save_volume "$name"; done
+  claims+=("${mounted[@]/#/has:}" "${unmounted[@]/#/unmounted:}")
+  if [ -n "${claims[*]}${notes[*]}${VOLUMES[*]}" ]; then step 'listing its volumes' publish_inventory; fi
+  for name in "${mounted[@]}" "${old[@]}"; do attempt "$(item "$name")" save_volume "$name"; done
 }
 
-# settle_others START NAME...: deals with the volumes that no machine has claimed, among these and those in `unmounted`.
+# settle_others: deals with the volumes in `expected` and `unmounted` that no machine has claimed.
 settle_others() {
-  local name claims=("${unmounted[@]/#/has:}") unclaimed=("${unmounted[@]}")
-  for name in "${@:2}"; do
-    is_among "$name" "${mounted[@]}" "${unmounted[@]}" || claims+=("(has|unmounted):$name")
+  local name awaited=("${unmounted[@]}") unclaimed=("${unmounted[@]}")
+  for name in "${expected[@]}"; do
+    is_among "$name" "${mounted[@]}" "${unmounted[@]}" || awaited+=("$name")
   done
-  if [ ${#claims[@]} -gt 0 ] && sees_all_inventories; then
-    await_claims "$1" "${claims[@]}" || return
+  if [ ${#awaited[@]} -gt 0 ] && sees_all_inventories; then
+    await_claims "${awaited[@]}" || return
     mapfile -t unclaimed <"$scratch/output"
   fi
   for name in "${unclaimed[@]}"; do
     if is_among "$name" "${unmounted[@]}"; then
       attempt "volume $name" save_unmounted "$name"
-    elif is_listed "$name"; then
-      add_failure "volume $name" 'no node has it; fix: start its node and service, or correct backup.volumes (<stack>_<volume>)'
+    elif is_listed "$name" && ! is_noted require "$name" '*'; then
+      add_failure "$(item "$name")" 'no node has it; fix: start its node and service, or correct backup.volumes (<stack>_<volume>)'
     else
-      add_failure "volume $name" 'no node has saved it; fix: start its node, or restore the volume'
+      add_failure "$(item "$name")" 'no node has saved it; fix: start its node, or restore the volume'
     fi
   done
 }
 
-# await_claims START CLAIM...: waits for the other machines' inventories. Leaves the unclaimed volumes in $scratch/output.
+# await_claims NAME...: waits for the other machines' inventories. Leaves the unclaimed volumes in $scratch/output.
 await_claims() {
-  # Machines in other time zones have started earlier, but after this machine's previous backup.
-  local since=$(($1 - INTERVAL_SECONDS + 300)) end=$((SECONDS + INVENTORY_SECONDS)) tries=0
+  local end=$((SECONDS + INVENTORY_SECONDS)) tries=0
   while :; do
-    step 'looking for the volumes of other nodes' unclaimed_volumes "$since" "${@:2}" || return
+    step 'looking for the volumes of other nodes' unclaimed_volumes "$@" || return
     if [ ! -s "$scratch/output" ] || [ "$SECONDS" -ge "$end" ] || is_only_node; then return 0; fi
     [ "$((tries += 1))" != 2 ] || progress "waiting for a node that has $(xargs <"$scratch/output")"
     sleep "$((tries * 3))"
@@ -108,22 +101,25 @@ await_claims() {
 
 # save_everything timer|command: the argument says what has started the backup.
 save_everything() {
-  local start index first='' mounted=() unmounted=() expected=()
+  local index mounted=() unmounted=()
   start=$(date +%s)
+  for ((index = 0; index < ${#FOLDERS[@]}; index += 3)); do claims+=("has:${FOLDERS[index]}"); done
   step 'marking incomplete snapshots' reject_incomplete
   if docker info >/dev/null 2>&1; then
+    node_id=$(docker info --format '{{.Swarm.NodeID}}')
     if is_first; then first=yes; fi
     if save_volumes; then
       mapfile -t expected < <({ listed_names && if [ -n "$first" ]; then required_volumes; fi; } | sort --unique)
     fi
-    if [ -n "$first" ] && [ -n "$(docker info --format '{{.Swarm.NodeID}}')" ]; then attempt 'state of the swarm' save_swarm; fi
+    if [ -n "$first" ] && [ -n "$node_id" ]; then attempt 'state of the swarm' save_swarm; fi
   else
     add_failure volumes 'Docker does not run'
   fi
   for ((index = 0; index < ${#FOLDERS[@]}; index += 3)); do
-    attempt "folder ${FOLDERS[index]}" save_folder "${FOLDERS[@]:index:3}"
+    is_among "${FOLDERS[index]}" "${mounted[@]}" || attempt "folder ${FOLDERS[index]}" save_folder "${FOLDERS[@]:index:3}"
   done
-  settle_others "$start" "${expected[@]}"
+  if has_unsaved_project; then attempt project save_project; fi
+  settle_others
   # Nobody waits for the timer's backup, so that one does the slow work.
   if [ -n "$first" ] && [ "$1" = timer ]; then step 'deleting old backups' tidy; fi
 }
@@ -133,7 +129,7 @@ finish() {
   { date --utc +%FT%TZ && printf '%s\n' "$failures" "${results[@]}"; } >"$state/result.new" &&
     mv "$state/result.new" "$state/result" && rm "$state/running"
   plan
-  if [ "$failures" = 0 ]; then report "$ON_SUCCESS" 'backup complete'; else report "$ON_FAILURE" 'backup failed'; fi
+  if [ "$failures" = 0 ]; then report_success; else report "$ON_FAILURE" 'backup failed'; fi
   [ "$failures" = 0 ]
 }
 
@@ -151,8 +147,7 @@ run() {
     clean_up
   fi
   : >"$state/running" && sync "$state/running"
-  if step 'opening the repository' first_answer list snapshots; then
-    mv "$scratch/output" "$scratch/snapshot-ids"
+  if step 'opening the repository' open_repository; then
     # Other machines can't tell for half an hour that a lock of this one is stale.
     [ "$locks" = none ] || restic_within "$ANSWER_SECONDS" unlock >/dev/null 2>&1
     save_everything "$started_by"

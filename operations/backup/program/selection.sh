@@ -44,21 +44,24 @@ listed_names() {
 is_listed() { grep -qxF -- "$1" <<<"$(listed_names)"; }
 
 # read_options NAME: sets `options` to BEFORE AFTER PAUSE. Those under backup.volumes replace those of an application.
+# PAUSE is `yes` for a known database and for `pause: true`, `no` for `pause: false`, and else `auto`.
 read_options() {
   local index line word name encoded
-  options=('' '' yes)
+  options=('' '' auto)
   for line in "${notes[@]}"; do
     IFS=' ' read -r _ word name encoded <<<"$line"
     [ "$name" = "$1" ] || continue
     case $word in
       before) options[0]=$(base64 --decode <<<"$encoded") ;;
       after) options[1]=$(base64 --decode <<<"$encoded") ;;
+      paused) options[2]=yes ;;
       unpaused) options[2]=no ;;
     esac
   done
   for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
     if [ "${VOLUMES[index]}" = "$1" ]; then options=("${VOLUMES[@]:index+1:3}"); fi
   done
+  if [ "${options[2]}" = auto ] && is_noted database "$1" '*'; then options[2]=yes; fi
 }
 
 # task_volumes: prints the named volumes that the tasks of stacks can write to, also those that have ended.
@@ -103,6 +106,10 @@ select_volumes() {
       old) if [ ! -e "$state/saved-unused/$name" ] && is_mounted "$name"; then echo "old $name"; fi ;;
     esac
   done <<<"$volumes"
+  # On other nodes than the service's, a folder with the same path needn't be a copy, so none is saved as `old`.
+  while read -r name; do
+    if is_folder "$name" && ! is_among "$name" "${EXCLUDED[@]}" && [ -e "$(decoded "$name")" ]; then echo "mounted $name"; fi
+  done < <(noted_names save)
 }
 
 # required_volumes: on a manager, prints the volumes that some node has to save. Asks the swarm, as a note may be outdated.
@@ -110,9 +117,12 @@ required_volumes() {
   local format='{{range .Spec.TaskTemplate.ContainerSpec.Mounts}}{{println .Source}}{{end}}' names name mounted
   mapfile -t names < <(noted_names require)
   [ ${#names[@]} -gt 0 ] || return 0
-  mapfile -t mounted < <(docker service ls --quiet | xargs --no-run-if-empty docker service inspect --format "$format")
+  # The volumes of replicas, such as data and data.2, have the source `data{{…}}`.
+  mapfile -t mounted < <(docker service ls --quiet | xargs --no-run-if-empty docker service inspect --format "$format" |
+    sed 's/{{.*//; s|/$||')
   for name in "${names[@]}"; do
-    if is_among "$name" "${mounted[@]}" && ! is_among "$name" "${EXCLUDED[@]}"; then echo "$name"; fi
+    is_among "$name" "${EXCLUDED[@]}" && continue
+    if is_among "$(decoded "$name")" "${mounted[@]}" || is_among "${name%.[0-9]*}" "${mounted[@]}"; then echo "$name"; fi
   done
 }
 

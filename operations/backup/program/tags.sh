@@ -9,16 +9,8 @@ size_tags() {
     END { printf ",size:%.0f", size; if (has_holes) printf ",sparse:%.0f", taken }'
 }
 
-# image_tags VOLUME|FOLDER: prints the service and the image of each task that can write there.
-image_tags() {
-  # shellcheck disable=SC2016 # a template of Docker
-  local format='{{$c := .Config}}{{range .Mounts}}{{if .RW}}{{index $c.Labels "com.docker.swarm.service.name"}}={{$c.Image}}
-    {{- " "}}{{if eq .Type "volume"}}{{.Name}}{{else}}{{.Source}}{{end}}{{println}}{{end}}{{end}}' writer source
-  docker ps --quiet --filter label=com.docker.swarm.service.name |
-    xargs --no-run-if-empty docker container inspect --format "$format" 2>/dev/null | while read -r writer source; do
-    if [[ -n $source && ($source/ == "${1%/}"/* || $1 == "$source"/*) ]]; then echo ",image:$writer"; fi
-  done | sort --unique | tr -d '\n'
-}
+# image_tags NAME: prints the service and the image of each task that can write to a volume or folder.
+image_tags() { writers_of "$1" | sed -En 's/^[^ ]+ ([^ =]+=)/,image:\1/p' | sort --unique | tr -d '\n'; }
 
 # note_lineage FOLDER: records that a volume has the data that its backups continue. The file is beside the volume's files,
 # so it is deleted with the volume. Restores and moves (../../volumes/files.sh) write it too.
@@ -33,8 +25,8 @@ lineage_tags() {
   [[ $2 == */volumes/*/_data ]] && ! is_shared "$2" || return 0
   [ ! -e "$marker" ] || printf ,marked
   [ ! -e "${2%/*}/pulumi-swarm.saved" ] || return 0
-  list=$(reconnecting restic snapshots --no-lock --json --host "$MACHINE" --tag "$ENVIRONMENT,volume:$1") || return
-  last=$(grep -v '"recreated"' <<<"${list//'{"time"'/$'\n{"time"'}" | tail -n 1)
+  list=$(counting_snapshots) || return
+  last=$(grep -F "\"volume:$1\"" <<<"$list" | grep -v '"recreated"' | tail -n 1)
   has_lineage "$last" || return 0
   printf ',follows:%s' "$(field short_id <<<"$last")"
   time=$(date --utc --date="@$(($(date --date="$(field time <<<"$last")" +%s) + 1))" +%FT%TZ)

@@ -1,5 +1,13 @@
 # shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
-# Finds the files of volumes, the containers that use them, and the machines that have them.
+# Finds the files of volumes, and the containers that use them. A folder that pins a service counts as a volume. Its NAME
+# is its path, percent-encoded like a URL, as names stand in tags and between spaces.
+
+is_folder() { [[ $1 == /* ]]; }
+
+decoded() { printf '%b\n' "${1//%/\\x}"; }
+
+# item NAME: prints how results name it.
+item() { if is_folder "$1"; then echo "folder $(decoded "$1")"; else echo "volume $1"; fi; }
 
 has_volume() { docker volume inspect "$1" >/dev/null 2>&1; }
 
@@ -10,6 +18,7 @@ volume_option() { docker volume inspect "$1" --format "{{with .Options}}{{or (in
 volume_place() {
   local format='{{println .Driver}}{{println .Mountpoint}}{{with .Options}}{{println (or .device "")}}{{or .o ""}}{{end}}'
   local answer driver folder device options
+  if is_folder "$1"; then echo "bind $(decoded "$1")" && return; fi
   answer=$(docker volume inspect "$1" --format "$format") || return
   { read -r driver && read -r folder && IFS= read -r device && read -r options; } <<<"$answer"$'\n\n'
   if [ "$driver" != local ]; then
@@ -60,11 +69,31 @@ mount_volume() {
 }
 
 # containers_of NAME: prints the ids of the running containers that use a volume.
-containers_of() { docker ps --quiet --filter "volume=$1" --filter status=running; }
+containers_of() { list_containers "$1" --quiet --filter status=running; }
 
 # users_of NAME: prints the names of the running and paused containers that use a volume. Those of tasks lose their id,
 # which leaves <service>.<slot>, or <service>.<node id> for a global service.
-users_of() { docker ps --format '{{.Names}}' --filter "volume=$1" | sed -E 's/\.[a-z0-9]{25}$//'; }
+users_of() { list_containers "$1" --format '{{.Names}}' | sed -E 's/\.[a-z0-9]{25}$//'; }
+
+# list_containers NAME OPTION...: `docker ps` for the containers that use a volume, or that can write to a folder.
+list_containers() {
+  local filters=("--filter=volume=$1")
+  if is_folder "$1"; then mapfile -t filters < <(writers_of "$1" | sed 's/ .*//; s/^/--filter=id=/'); fi
+  [ ${#filters[@]} = 0 ] || docker ps "${filters[@]}" "${@:2}"
+}
+
+# writers_of NAME: prints `<id> <service>=<image>` for each container that can write to a volume, or to a part of a folder.
+writers_of() {
+  # shellcheck disable=SC2016 # a template of Docker
+  local format='{{$c := .}}{{range .Mounts}}{{if .RW}}{{$c.ID}} {{index $c.Config.Labels "com.docker.swarm.service.name"}}=
+    {{- $c.Config.Image}} {{if eq .Type "volume"}}{{.Name}}{{else}}{{.Source}}{{end}}{{println}}{{end}}{{end}}' name id writer source
+  name=$(decoded "$1")
+  # A container may be removed meanwhile.
+  docker ps --quiet --no-trunc | xargs --no-run-if-empty docker container inspect --format "$format" 2>/dev/null |
+    while read -r id writer source; do
+      if [[ -n $source && ($source/ == "$name"/* || $name == "$source"/*) ]]; then echo "$id $writer"; fi
+    done | sort --unique
+}
 
 # usage_tags NAME FOLDER: prints the tags by which a restore finds the live copy, each after a comma (live-copies.ts).
 usage_tags() {
@@ -76,29 +105,4 @@ usage_tags() {
   else
     find "$2" -type f ! -newermt now -printf '%Ts\n' | awk '$1 > last { last = $1 } END { printf ",written:%.0f", last }'
   fi
-}
-
-# publish_inventory CLAIM...: tells the other machines which volumes this one backs up (has:NAME), and which it would if
-# no other one does (unmounted:NAME). Docker knows only its own volumes, and the repository is all that the machines share.
-publish_inventory() {
-  local claim tags=inventory:$ENVIRONMENT
-  for claim; do tags+=,$claim; done
-  leave_note "$tags"
-}
-
-# is_only_node: also true outside a swarm.
-is_only_node() { [[ $(docker info --format '{{.Swarm.NodeID}}:{{.Swarm.Nodes}}') =~ ^:|:1$ ]]; }
-
-# sees_all_inventories: false if each machine of a swarm has a repository on its own disk.
-sees_all_inventories() { [[ $RESTIC_REPOSITORY != /* ]] || is_shared "$RESTIC_REPOSITORY" || is_only_node; }
-
-# unclaimed_volumes SINCE CLAIM...: prints the volumes whose claim, a regular expression, is in no machine's last inventory.
-# Inventories before the time SINCE don't count, as their machines may be gone.
-unclaimed_volumes() {
-  local list line current='' claim
-  list=$(repository snapshots --json --latest 1 --tag "inventory:$ENVIRONMENT" --group-by host) || return
-  while read -r line; do
-    [[ $line != *'"inventory:'* ]] || [ "$(date --date="$(field time <<<"$line")" +%s)" -lt "$1" ] || current+=$line
-  done <<<"${list//'"time"'/$'\n"time"'}"
-  for claim in "${@:2}"; do grep -qE "\"${claim//./\\.}\"" <<<"$current" || echo "${claim#*:}"; done
 }

@@ -27,7 +27,7 @@ export async function readPauseFindings(
   // to have files, as the record doesn't know.
   const withFiles = [...records.values()]
     .flatMap(({ entries }) => entries)
-    .filter(({ kind, hadFiles, isRemote }) => kind === 'volume' && (hadFiles ?? isRemote));
+    .filter(({ kind, hadFiles, isRemote }) => kind !== 'unnamed' && (hadFiles ?? isRemote));
   const volumes = [...listed, ...withFiles.map(({ source }) => source)].filter((name) => !exempt.includes(name));
   const risks = [...new Set(volumes)].flatMap((volume) => {
     const paused = specs.filter((spec) => mounts(spec, volume) && !isAnyJob(spec));

@@ -1,6 +1,7 @@
 /** Decides what the restore of a whole environment puts on which machine. */
 import { liveBackupsOf, recreationWarning } from '../../../operations/backup/live-copies';
 import { type BackupInputs } from '../../../core/settings/values';
+import { volumesText } from '../../../core/swarm/data/volumes/local';
 import { describeUnrecorded } from '../../../operations/backup/old-formats/snapshots';
 import {
   currentVolumes,
@@ -10,7 +11,7 @@ import {
   type Snapshot,
 } from '../../../operations/backup/snapshots';
 
-/** The names of the volumes, and the paths of a machine's folders, that a restore brings back. */
+/** What a restore brings back: volumes and the folders that pin services, and a machine's `backup.folders`. */
 export type Wanted = Record<Restoration['kind'], readonly string[]>;
 
 /**
@@ -61,7 +62,7 @@ export function mismatchOf(
       const leaveOut =
         kind === 'volume' ? `set ${name}: false under backup.volumes` : 'take the folder out of backup.folders';
       return {
-        cause: `the ${kind} ${name} was backed up on ${owners}, but the environment has no such node`,
+        cause: `the ${volumesText([name])} was backed up on ${owners}, but the environment has no such node`,
         fix: `give a node that name, or ${leaveOut}`,
       };
     }
@@ -92,19 +93,18 @@ export function planRestore(
   const ownBackups = restorationsOf(machine, snapshots);
   const warnsForAll = !machines || [...machines].sort()[0] === machine;
   const { restorations, warnings }: RestorePlan = { restorations: [], warnings: [] };
-  // Restoring a folder replaces everything below it. So parent folders come first, and all folders before the volumes,
-  // which may be inside them.
-  for (const name of wanted.folder.toSorted()) {
+  for (const name of wanted.folder) {
     const backup = ownBackups.find((one) => one.kind === 'folder' && one.name === name);
     if (backup) restorations.push(backup);
     else warnings.push(`folder ${name}: not restored, as it has no backup from ${machine}`);
   }
-  for (const name of wanted.volume) {
-    const warn = (text: string): number => warnings.push(`volume ${name}: ${text}`);
+  // A folder that pins a service may be listed under `backup.folders` too.
+  for (const name of wanted.volume.filter((volume) => !wanted.folder.includes(volume))) {
+    const warn = (text: string): number => warnings.push(`${volumesText([name])}: ${text}`);
     const live = liveBackupsOf(snapshots, name, before);
     const owners = live.map((one) => one.machine).join(', ');
     const backup = live.find((one) => one.machine === machine);
-    const oldCopy = backup ? undefined : ownBackups.find((one) => one.kind === 'volume' && one.name === name);
+    const oldCopy = backup ? undefined : ownBackups.find((one) => one.name === name);
     if (backup) restorations.push(backup);
     const recreation = backup && recreationWarning(backup, snapshots);
     if (recreation) warn(recreation);
@@ -117,7 +117,11 @@ export function planRestore(
       warn(`left out ${describeCopy(lost)}, as the environment has no such node`);
     }
   }
-  return { restorations, warnings };
+  // Restoring a folder replaces everything below it. So parent folders come first, and all folders before the volumes,
+  // which may be inside them.
+  const folders = restorations.filter(({ kind }) => kind === 'folder');
+  folders.sort((one, other) => (one.name < other.name ? -1 : 1));
+  return { restorations: [...folders, ...restorations.filter(({ kind }) => kind === 'volume')], warnings };
 }
 
 function describeCopy({ machine, time, snapshot }: Restoration): string {

@@ -5,12 +5,19 @@ import { type BackupInputs } from '../../../core/settings/values';
 import { emptyStartCommand } from '../../../core/swarm/data/restore/loss';
 import { type RestoredData } from '../../../core/swarm/data/restore/restored';
 import { type BackupMachine, listSnapshots, restoreStep } from '../../../operations/backup/program';
-import { formatTime, snapshotsUntil, restorationsOf, writersOf } from '../../../operations/backup/snapshots';
+import {
+  formatTime,
+  type Restoration,
+  snapshotsUntil,
+  restorationsOf,
+  writersOf,
+} from '../../../operations/backup/snapshots';
 import { type OperationContext } from '../../protocol/resource';
 import { mismatchOf, planRestore, wantedOf } from './restore-plan';
 
 /**
- * Restores volumes and folders from the last backup of the machine with this name. Leaves out old copies of volumes.
+ * Restores volumes and folders from the last backup of the machine with this name. Leaves out old copies of volumes,
+ * and storage that has outlived the machine with its files.
  * @param machines names of all machines of the environment; undefined if they aren't known
  * @returns the restored backups, and as `unlisted` the volumes that have a backup from this machine but aren't wanted
  * @throws StepError if something can't be restored, the repository has no backups of this swarm, or the machine is in a
@@ -48,23 +55,31 @@ export async function restoreMachine(
   if (mismatch) throw new StepError({ subject: ssh.machine, step, ...mismatch });
   const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, wanted, before);
   for (const warning of warnings) warn(warning);
+  const restored: Restoration[] = [];
+  const surviving: string[] = [];
   for (const restoration of restorations) {
-    const { kind, name, time } = restoration;
+    const { kind, name, time, isShared = false } = restoration;
     status(`restoring the ${kind} ${name}`);
-    // Both steps are subcommands of the backup program on the machine. The second puts the files back.
     await restoreStep(ssh, 'require_no_swarm', id, restoration, signal);
+    const maySurvive = isShared || kind === 'folder';
+    if (maySurvive && (await restoreStep(ssh, 'has_survived', id, restoration, signal)) === 'yes') {
+      surviving.push(name);
+      continue;
+    }
+    restored.push(restoration);
     const replacedFilesPath = await restoreStep(ssh, `place_${kind}`, id, restoration, signal);
     info(
       `${kind} ${name}: restored from the backup of ${formatTime(time)}${replacedFilesPath && `; the replaced files are in ${replacedFilesPath}`}`,
     );
   }
   return {
-    backups: restorations.map((restoration) => {
+    ...(surviving.length > 0 && { surviving }),
+    backups: restored.map((restoration) => {
       const { kind, name, machine, time, isEmpty } = restoration;
       return { kind, name, machine, time: formatTime(time), writers: writersOf(restoration, snapshots), isEmpty };
     }),
     unlisted: restorationsOf(ssh.machine, snapshots)
-      .filter(({ kind, name }) => kind === 'volume' && !wanted.volume.includes(name))
+      .filter(({ name }) => !wanted.volume.includes(name) && !wanted.folder.includes(name))
       .map(({ name }) => name),
   };
 }

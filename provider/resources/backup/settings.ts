@@ -8,6 +8,7 @@ import { backup, keep as retention } from '../../../core/settings/backup';
 import { defaultsOf } from '../../../core/settings/definition';
 import { type BackupInputs } from '../../../core/settings/values';
 import { quote } from '../../../core/ssh/shell';
+import { encodeFolder } from '../../../core/swarm/data/backup-notes';
 import { BACKUP_PROGRAM, PROGRAM_TEXT } from '../../../operations/backup/program';
 import { packages } from '../host/packages';
 import { type Part } from '../host/parts';
@@ -127,8 +128,8 @@ function settingsFile(
 ): string {
   const { credentials = {}, volumes = {}, excludedVolumes = [], folders = {}, onFailure = '', onSuccess = '' } = inputs;
   const exported = { ...credentials, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
-  const volumeWords = sorted(volumes).flatMap(([volume, { before = '', after = '', pause = true }]) => {
-    return [volume, before, after, pause ? 'yes' : 'no'];
+  const volumeWords = sorted(volumes).flatMap(([volume, { before = '', after = '', pause }]) => {
+    return [encodeFolder(volume), before, after, pauseWord(pause)];
   });
   const folderWords = sorted(folders).flatMap(([path, { before = '', after = '' }]) => [path, before, after]);
   return [
@@ -144,11 +145,17 @@ function settingsFile(
     `HOOK_SECONDS=${inputs.hookSeconds ?? backup.inputs.hookSeconds.default}`,
     `KEEP=(${keepOptions(inputs.keep)})`,
     `VOLUMES=(${volumeWords.map(quote).join(' ')})`,
-    `EXCLUDED=(${excludedVolumes.toSorted().map(quote).join(' ')})`,
+    `EXCLUDED=(${excludedVolumes.toSorted().map(encodeFolder).map(quote).join(' ')})`,
     `FOLDERS=(${folderWords.map(quote).join(' ')})`,
     `ON_FAILURE=${quote(onFailure)}`,
     `ON_SUCCESS=${quote(onSuccess)}`,
   ].join('\n');
+}
+
+/** See `read_options` in operations/backup/program/selection.sh. */
+function pauseWord(pause: boolean | undefined): 'yes' | 'no' | 'auto' {
+  if (pause === undefined) return 'auto';
+  return pause ? 'yes' : 'no';
 }
 
 /** Returns the options of `restic forget`. As in restic, nothing is deleted if all counts are 0. */

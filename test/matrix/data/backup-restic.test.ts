@@ -49,7 +49,7 @@ describe.each<[Version, Version]>([
   ['new', 'old'],
 ])('the %s restic', (version, other) => {
   it('passes the tests of the backup program', () => {
-    const files = ['install', 'program', 'restore', 'worth'].map(
+    const files = ['consistency', 'install', 'program', 'restore', 'worth'].map(
       (name) => `test/system/provider/backup/${name}.test.ts`,
     );
     const env = { ...process.env, PATH: `${binOf(version)}:${process.env.PATH ?? ''}` };
@@ -78,7 +78,9 @@ describe.each<[Version, Version]>([
   });
 
   it('ends a pause in which S3 hangs, begins none while S3 is off, and goes on afterwards', () => {
-    use(version);
+    // The service writes after each read without a pause.
+    const write = `case "$*" in *--exclude-file*) ;; *volume:*) trap 'echo row >>${VOLUME}/_data/table' EXIT; "$restic" "$@"; exit ;; esac`;
+    root.install('restic', `restic='${binOf(version)}/restic'; ${write}; exec "$restic" "$@"`);
     root.becomeWorker();
     root.setUp({ ...S3, pauseSeconds: 10 }, 'ANSWER_SECONDS=20');
     root.install('on-pause', 'kill -STOP $S3; rm $0');

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Plays Docker for the backup program. A volume is a folder in /var/lib/docker/volumes: `_data`, a file for each option, and
-# `user` with the name of its container, `stack` with its label. test/matrix/data/backup.test.ts has the real one.
+# `user` with the name of its container, `stack` with its label. /var/lib/docker/mounts has what `writers_of` asks for.
+# test/matrix/data/backup.test.ts has the real one.
 volumes=/var/lib/docker/volumes
 case "$*" in
   'info --format {{.DockerRootDir}}'*) echo "/var/lib/docker${3#*\}\}}" ;;
@@ -20,7 +21,9 @@ case "$*" in
   'container inspect --format {{range'*) cat /var/lib/docker/task-volumes 2>/dev/null || true ;;
   'service ls'*) echo service ;;
   'service inspect'*) cat /var/lib/docker/service-volumes 2>/dev/null || true ;;
-  ps*label=*) [ ! -e /var/lib/docker/mounts ] || echo task ;;
+  'ps --quiet --no-trunc') [ ! -e /var/lib/docker/mounts ] || echo task ;;
+  'ps --filter=id='*) echo "${2##*=}" ;;
+  'node ls --quiet') cat /var/lib/docker/nodes ;;
   'container inspect'*) cat /var/lib/docker/mounts ;;
   ps*) cat "$volumes/$(echo "$*" | sed 's/.*volume=\([^ ]*\).*/\1/')/user" 2>/dev/null || true ;;
   # As in a container, the command outlives its client.

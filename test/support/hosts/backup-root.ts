@@ -34,6 +34,9 @@ export class BackupRoot extends MachineRoot {
     },
   };
 
+  /** Path of the real program. */
+  readonly restic = this.shell('command -v restic');
+
   constructor() {
     super();
     this.install('systemctl', 'echo "$*" >>$LOG/systemctl');
@@ -78,6 +81,29 @@ export class BackupRoot extends MachineRoot {
   /** Makes the machine a worker, which leaves the deletion of old backups to a manager. */
   becomeWorker(): void {
     this.install('docker', `case "$*" in *ControlAvailable*) echo false worker; exit ;; esac\n${docker}`);
+  }
+
+  /**
+   * Plays a service that writes while restic reads: runs a script after each read of a volume, before restic ends. It
+   * doesn't run during a pause. Also adds each start of restic to the log of pauses.
+   * @param before a script for each start of restic
+   */
+  writeDuringReads(script = `echo row >>${VOLUME}/_data/table`, before = ''): void {
+    this.install(
+      'restic',
+      `echo $1 $(echo "$*" | grep -owE 'inventory|confirms|volume' | head -n 1) >>$LOG/pauses
+      ${before}
+      case "$*" in
+        backup*--exclude-file*) echo $$ >$LOG/process; echo $PPID >$LOG/parent ;;
+        backup*volume:*) ${this.restic} "$@"; status=$?; ${script}; exit $status ;;
+      esac
+      exec ${this.restic} "$@"`,
+    );
+  }
+
+  /** Returns `pause` and `unpause` for each such call of Docker, with the lines that hooks have added. */
+  pauses(): string[] {
+    return this.log('pauses').filter((line) => !/^(backup|cat|unlock|snapshots|forget|tag|prune|dump)\b/.test(line));
   }
 
   program(words: string): RunResult {

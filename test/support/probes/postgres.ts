@@ -1,4 +1,4 @@
-/** Writes and reads rows with psql, in the running task of a PostgreSQL service on either of two lab machines. */
+/** Writes and reads rows with psql, in the running task of a PostgreSQL service on lab machines. */
 import type { LabMachines } from '../existing';
 import { lasting } from '../reliability';
 
@@ -9,7 +9,11 @@ export const containersOf = (service: string): string =>
 export class PostgresRows {
   private readonly written = new Map<string, string[]>();
 
-  constructor(private readonly machines: LabMachines) {}
+  /** @param numbers of the machines that may run the task */
+  constructor(
+    private readonly machines: LabMachines,
+    private readonly numbers = [1, 2],
+  ) {}
 
   /** Expects new databases, and writes the first row of each. */
   async create(...services: string[]): Promise<void> {
@@ -52,7 +56,7 @@ export class PostgresRows {
     const command = `for id in $(${containersOf(service)}); do docker exec $id ${psql} 2>&1 && echo answered; done; true`;
     let lines: string[] = [];
     const problems = await lasting(async () => {
-      lines = (await Promise.all([1, 2].map((number) => this.machines.run(number, command)))).flat();
+      lines = (await Promise.all(this.numbers.map((number) => this.machines.run(number, command)))).flat();
       const hasAnswered = lines.some((line) => line === 'answered' || line.startsWith('ERROR:'));
       return hasAnswered ? [] : [`${service} doesn't answer`, ...lines];
     });

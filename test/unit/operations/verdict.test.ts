@@ -321,7 +321,7 @@ describe('advice', () => {
   const messages = (hasBackups: boolean, Env: string[]): string[] => {
     const visualizer = { ...aService().Spec, TaskTemplate: { ContainerSpec: { Image: 'visualizer', Env } } };
     const backupNodes = hasBackups ? [{ name: 'n1', connection: { host: 'n1' } }] : [];
-    return adviceOn({ name: 'home', backupNodes, backedUpFolders: [] }, [db, visualizer], []).map(findingText);
+    return adviceOn({ name: 'home', backupNodes }, [db, visualizer], []).map(findingText);
   };
 
   it('names the volumes without a backup, and the command that sets up alarms', () => {
@@ -331,11 +331,12 @@ describe('advice', () => {
     ]);
   });
 
-  it('names a folder that pins a service, unless a backup includes it', () => {
-    const spec = withNodeStorage(aService().Spec, ['/srv/pg', '/opt/shop/files']);
-    expect(
-      adviceOn({ name: 'home', backupNodes: [], backedUpFolders: ['/opt/shop'] }, [spec], []).map(findingText)[0],
-    ).toMatch(/^note: folders without a backup: \/srv\/pg\n.*backup\.folders/);
+  it('names a folder that pins a service, unless there are backups', () => {
+    const spec = withNodeStorage(aService().Spec, ['/srv/pg']);
+    const adviceWith = (...backupNodes: { name: string; connection: { host: string } }[]): string =>
+      adviceOn({ name: 'home', backupNodes }, [spec], []).map(findingText).join('\n');
+    expect(adviceWith()).toMatch(/^note: volumes without a backup: \/srv\/pg\n.*add a backup section/);
+    expect(adviceWith({ name: 'n1', connection: { host: 'n1' } })).not.toContain('backup');
   });
 
   it('ends when it was followed', () => {

@@ -93,13 +93,19 @@ async function compareBackups(project: LabProject, rounds: number, size: Size): 
     { ours: backUp, plain: backUpPlainly },
   );
   await project.ssh(WORKER, `${plainBackup} ${MANY}`);
+  // A volume is only paused if a file keeps changing in place, as that of a database does.
+  await project.ssh(
+    WORKER,
+    `docker exec --detach ${CONTAINER} sh -c 'until [ -e /tmp/stop ]; do echo >>/data/rows; sleep 1; done'`,
+  );
   const paused = `docker pause ${CONTAINER} && ${plainBackup} ${MANY} && docker unpause ${CONTAINER}`;
   const pause = await compare(
     context,
     rounds,
-    { feature: 'pause of a backup without changes', size: files, plainWay: '`restic backup` in a pause' },
+    { feature: 'pause for a database among files', size: files, plainWay: '`restic backup` in a pause' },
     { ours: () => pauseOf(project, backUp), plain: () => pauseOf(project, () => project.ssh(WORKER, paused)) },
   );
+  await project.ssh(WORKER, `docker exec ${CONTAINER} sh -c ': >/tmp/stop; sleep 2; busybox rm /tmp/stop'`);
   return [whole, pause];
 }
 

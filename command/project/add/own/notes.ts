@@ -145,7 +145,7 @@ export function dataNotes(settings: unknown, stack: string, model: StackModel): 
   return [
     ...section(`Volumes without a backup; a backup section saves them (${page('backups.md')}):`, unsaved),
     ...section(
-      'Paths that must exist on the nodes, as swarm doesn’t create them. They have no backup unless backup.folders names them.\n' +
+      'Paths that must exist on the nodes, as swarm doesn’t create them.\n' +
         'To send files from this computer, put them beside the compose file, and mount them as ./<folder>:<path>:ro.\n' +
         `To use a volume instead, set the path to data under stacks.${stack}.mounts; to leave it out, to source:`,
       onNodes.sort(),

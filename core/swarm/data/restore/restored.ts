@@ -17,6 +17,8 @@ export interface RestoredData {
   backups: RestoredBackup[];
   /** Names of the volumes that have a backup from the machine, but were left out, or given up by their stacks. */
   unlisted: string[];
+  /** Names of the volumes and folders that were left alone, as their share or disk still has files. Default: none. */
+  surviving?: string[];
 }
 
 export function parseRestored(json: string | undefined): RestoredData {

@@ -36,16 +36,15 @@ export function sourceLine(stack: string, key: string): string {
 
 /** Returns the ways out for a volume whose node is gone. */
 export function lostVolumeFix(environment: string, volume: string): string {
-  if (isFolder(volume)) return `${folderMove(volume)}, or start empty with ${policyLine(volume, 'disposable')}`;
-  return (
-    `restore its backup if it has one (${restoreCommand(environment, volume)}), use a copy that a node has ` +
-    `(${useCopyCommand(environment, volume)}), or start empty with ${policyLine(volume, 'disposable')}`
-  );
+  const copy = isFolder(volume)
+    ? folderMove(volume)
+    : `use a copy that a node has (${useCopyCommand(environment, volume)})`;
+  return `restore its backup if it has one (${restoreCommand(environment, volume)}), ${copy}, or start empty with ${policyLine(volume, 'disposable')}`;
 }
 
 /** Returns how a service that is pinned to a folder gets to another node. */
 export function folderMove(folder: string): string {
-  return `copy or restore ${folder} to another node, and give its service a constraint for that node`;
+  return `copy ${folder} to another node, and give its service a constraint for that node`;
 }
 
 /** Returns the edit of a compose file with which the declared volume `to` uses the existing volume `from`. */

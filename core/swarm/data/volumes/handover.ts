@@ -9,16 +9,17 @@ import { isNamed, nameOf, takesTasks } from '../../nodes';
 import { matchesConstraints } from '../../services/constraints';
 import { isGlobal, isJob } from '../../services/mode';
 import type { SwarmSnapshot } from '../../snapshot';
-import { folderMove, policyLine, useCopyCommand } from './advice';
+import { isWithin } from '../paths';
+import { policyLine, useCopyCommand } from './advice';
 import { hasPlatform } from './choose-nodes';
-import { connected, isFolder, mounts, volumeMounts } from './local';
+import { connected, isFolder, mounts, mountsIn, nodeStorageOf, volumeMounts, volumesText } from './local';
 import { liveNodes, nodesText, type StatefulService, statefulServices } from './location';
 import { disposableOf, ownConstraints, pinOf, replicasBeforeStop } from './marks';
 
 export interface Handover {
   /** The volume, and the others that its services need on the same node. */
   volumes: string[];
-  /** The folders of the old node that these services write to. The user has to copy them. Default: none. */
+  /** The folders of the old node that these services write to. A move doesn't copy them. Default: none. */
   folders?: string[];
   /** All services that use the volumes, except for jobs. */
   stopping: ApiService[];
@@ -31,7 +32,7 @@ export interface Handover {
 /** Returns the error for a move or restore that is refused. */
 export function refusal(volume: string, cause: string, fix: string): StepError {
   return new StepError({
-    subject: `volume ${volume}`,
+    subject: volumesText([volume]),
     step: 'checking it',
     outcome: 'nothing was changed',
     cause,
@@ -51,7 +52,6 @@ export function planHandover(
   target: ApiNode,
   isReplaced: (node: ApiNode) => boolean,
 ): Handover {
-  if (isFolder(volume)) throw refusal(volume, 'it is a folder of a node', folderMove(volume));
   if (!takesTasks(target)) {
     throw refusal(volume, `${nameOf(target)} takes no tasks`, 'choose a node that is ready and active');
   }
@@ -77,7 +77,7 @@ export function planHandover(
   return {
     volumes,
     folders: needed.filter(isFolder),
-    stopping: usersOf(volumes, snapshot),
+    stopping: usersOf(needed, snapshot),
     moving: moving.map((stateful) => ({ ...stateful, nodes: nodesAfter(stateful.nodes) })),
     live: new Map(volumes.map((name) => [name, nodesAfter(liveNodes(name, snapshot))])),
   };
@@ -94,7 +94,17 @@ function lacksNode({ Spec }: ApiService, nodes: readonly ApiNode[], target: ApiN
 
 /** Returns the services that have to stop before the files of these volumes are copied or replaced. */
 export function usersOf(volumes: readonly string[], { services }: SwarmSnapshot): ApiService[] {
-  return services.filter(({ Spec }) => !isJob(Spec.Mode) && volumes.some((volume) => mounts(Spec, volume)));
+  return services.filter(({ Spec }) => !isJob(Spec.Mode) && volumes.some((volume) => uses(Spec, volume)));
+}
+
+/**
+ * A service uses a folder if it writes to a folder above it, or mounts any part of it. Even a read-only mount counts, as
+ * it would go on showing the replaced files.
+ */
+function uses(spec: ServiceSpec, volume: string): boolean {
+  if (!isFolder(volume)) return mounts(spec, volume);
+  const mountsPart = mountsIn(spec).some(({ Source = '' }) => isWithin(Source, volume));
+  return mountsPart || nodeStorageOf(spec).some((folder) => isWithin(volume, folder));
 }
 
 function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode): void {

@@ -8,5 +8,5 @@ if [ ! -e "$folder/settings" ] || [ "$(. "$folder/settings" && printf %s "$MACHI
     rm -f "$units"/swarm-backup.{timer,service}
     systemctl daemon-reload
   fi
-  rm -rf "$folder" "$program" /var/lib/pulumi-swarm/backup/{due,result,running,noted,fingerprints,saved-unused}
+  rm -rf "$folder" "$program" /var/lib/pulumi-swarm/backup/{due,result,running,noted,fingerprints,saved-unused,project.tar*}
 fi

@@ -21,7 +21,13 @@ export const RESTORE_SCRIPTS = [
   },
   step('check_disk'),
   step('snapshots', ({ snapshots }) => JSON.stringify(snapshots)),
+  {
+    name: 'receive_project',
+    matches: (command: string) => command.includes('swarm-backup receive_project'),
+    run: () => '',
+  },
   step('require_no_swarm'),
+  step('has_survived'),
   step('place_volume'),
   step('place_folder'),
 ];

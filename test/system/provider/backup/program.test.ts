@@ -20,28 +20,18 @@ function failedRun(command = 'swarm-backup run'): string {
   return stdout;
 }
 
-/** Adds each start of restic to the log of pauses, with the kind of snapshot that it makes. @param before runs first */
-function recordStarts(before = ''): void {
-  root.install(
-    'restic',
-    `echo $1 $(echo "$*" | grep -owE 'inventory|unfinished|volume' | head -n 1) >>$LOG/pauses
-    case "$*" in backup*volume:*) echo $$ >$LOG/process; echo $PPID >$LOG/parent ;; esac
-    ${before}
-    exec ${root.shell('command -v restic')} "$@"`,
-  );
-}
-
 describe('a backup', () => {
   it('saves a volume between its hooks with containers paused, although a folder is missing', () => {
     const hooks = { before: 'cat; echo before >>$LOG/pauses', after: 'echo after >>$LOG/pauses # done' };
     root.setUp({ volumes: { shop_database: hooks }, folders: { '/nowhere': {} } });
+    root.writeDuringReads();
     expect(failedRun()).toMatch(
       /^volume shop_database: saved in \d+ s \(\d+B\)\nfolder \/nowhere: failed: there is no such folder\n$/,
     );
-    expect(root.log('pauses')).toEqual(['before', 'pause', 'unpause', 'after']);
+    expect(root.pauses()).toEqual(['before', 'pause', 'unpause', 'after']);
     expect(root.log('reports').join('\n')).not.toMatch(/secret/);
     expect(root.snapshots().map(({ tags }) => tags)).toEqual([
-      ['home', 'volume:shop_database', 'live:shop_database.1', 'size:5', 'format:9'],
+      ['unconfirmed:home', 'volume:shop_database', 'live:shop_database.1', 'size:13', 'format:9'],
     ]);
   });
 
@@ -89,11 +79,12 @@ describe('a backup', () => {
 
   it('unpauses containers, runs `after` and reports a failure when it is killed', () => {
     root.setUp({ volumes: { shop_database: { after: 'echo after >>$LOG/pauses' } } });
+    root.writeDuringReads();
     root.install('on-pause', 'kill -KILL 0');
     expect(failedRun('TMPDIR=$LOG setsid bash swarm-backup run; swarm-backup resume')).toContain(
       'ended before it was complete',
     );
-    expect(root.log('pauses')).toEqual(['pause', 'unpause', 'after']);
+    expect(root.pauses()).toEqual(['pause', 'unpause', 'after']);
   });
 });
 
@@ -101,21 +92,19 @@ describe('a further backup', () => {
   /** @returns the starts of restic and the pauses of a backup that follows a change */
   const stepsAfter = (change: string): string[] => {
     root.setUp();
-    root.shell(`swarm-backup run; rm $LOG/pauses; ${change}`);
-    recordStarts();
+    root.shell(`swarm-backup run; ${change}`);
+    root.writeDuringReads(':');
     root.shell('swarm-backup run');
     return root.log('pauses');
   };
 
-  it('starts restic once for an unchanged volume, and not during the pause', () => {
-    expect(stepsAfter('')).toEqual(['list', 'backup inventory', 'backup volume', 'pause', 'unpause']);
-  });
-
-  it.each([
-    ['a file has changed', `echo more >>${VOLUME}/_data/table`],
-    ['the repository has lost the last backup', 'rm /var/lib/repository/snapshots/*'],
-  ])('stores the files before the pause if %s', (_, change) => {
-    expect(stepsAfter(change).slice(2)).toEqual(['backup unfinished', 'backup volume', 'pause', 'unpause']);
+  it('reads a quiet volume once, without a pause', () => {
+    expect(stepsAfter(`echo more >>${VOLUME}/_data/table`)).toEqual([
+      'cat',
+      'backup inventory',
+      'backup volume',
+      'backup confirms',
+    ]);
   });
 
   it.each([
@@ -156,14 +145,27 @@ describe('containers', () => {
     expect(root.log('pauses')).toEqual([]);
   });
 
-  it('go on at the limit if the storage stops answering during the pause', () => {
+  it('go on at the limit, also if restic hangs in the kernel and so outlasts its kill', () => {
     root.setUp({ pauseSeconds: 1 });
-    recordStarts();
+    root.writeDuringReads();
     root.install('on-pause', 'kill -STOP $(cat $LOG/process); date +%s >>$LOG/times');
-    root.install('on-unpause', 'date +%s >>$LOG/times');
+    // Such a restic ends only when the storage is back, so the containers mustn't wait for it.
+    root.install('on-unpause', 'date +%s >>$LOG/times; ! kill -0 $(cat $LOG/process) || echo hangs >$LOG/restic');
     expect(failedRun()).toContain('failed: it could not be saved within a pause of 1 s');
     const [paused, unpaused] = root.log('times');
     expect(Number(unpaused) - Number(paused)).toBeLessThan(10);
+    expect(root.log('restic')).toEqual(['hangs']);
+    expect(root.snapshots()).toEqual([]);
+  });
+
+  it('go on at the limit if the volume itself hangs', () => {
+    root.setUp({ pauseSeconds: 1 });
+    root.writeDuringReads();
+    const find = root.shell('command -v find');
+    root.install('find', `! grep -qx pause $LOG/pauses || flock $LOG/hanging true; exec ${find} "$@"`);
+    root.install('on-unpause', 'kill $(cat $LOG/holder)');
+    const hang = 'flock --no-fork $LOG/hanging sleep 100 >/dev/null 2>&1 & echo $! >$LOG/holder';
+    expect(failedRun(`${hang}; swarm-backup run`)).toContain('could not be saved within a pause of 1 s');
   });
 
   it('run while the backup waits for a lock that appeared just before the pause', () => {
@@ -173,11 +175,11 @@ describe('containers', () => {
         rm -rf $LOG/locks; swarm-backup restic check & until [ -n "$(ls locks)" ] || ! kill -0 $!; do :; done
         sleep 0.05; cp -r locks $LOG/ || true; wait
       done`);
-    recordStarts(`case "$*" in backup*volume:*) mv $LOG/locks/* /var/lib/repository/locks 2>/dev/null ;; esac`);
+    const lock = `case "$*" in backup*--exclude-file*) mv $LOG/locks/* /var/lib/repository/locks 2>/dev/null ;; esac`;
+    root.writeDuringReads(undefined, lock);
     expect(root.shell('swarm-backup run')).toContain('saved');
     expect(root.log('pauses').filter((line) => /backup volume|pause/.test(line))).toEqual([
-      'backup volume',
-      'backup volume',
+      ...Array.from({ length: 4 }, () => 'backup volume'),
       'pause',
       'unpause',
     ]);
@@ -185,6 +187,7 @@ describe('containers', () => {
 
   it('are paused once restic has its lock, and before it reads their files', () => {
     root.setUp();
+    root.writeDuringReads();
     root.install(
       'on-pause',
       `ls /var/lib/repository/locks >$LOG/locks; sleep 1; echo last >${VOLUME}/_data/table; echo new >${VOLUME}/_data/log`,
@@ -200,7 +203,7 @@ describe('containers', () => {
     ['the shell that should pause them is killed', 'kill -KILL $(cat $LOG/parent); exit 1'],
   ])('leave no backup if %s', (_, fault) => {
     root.setUp();
-    recordStarts();
+    root.writeDuringReads();
     root.install('on-pause', fault);
     root.shell('! swarm-backup run; timeout 60 tail --pid=$(cat $LOG/process) --follow /dev/null');
     expect(root.snapshots()).toEqual([]);
@@ -229,7 +232,7 @@ describe('an SFTP server', () => {
 
   it('that drops every other connection fails no backup, and no deletion of old backups', () => {
     root.install('docker', 'true');
-    root.setUp({ volumes: {}, folders: { '/etc/ssh': {} } }, 'RECONNECT_SECONDS=0');
+    root.setUp({ volumes: {}, folders: { '/etc/ssh': {} }, onSuccess: undefined }, 'RECONNECT_SECONDS=0');
     failCalls('$((call % 2)) = 1', '');
     expect(root.shell('swarm-backup run')).toMatch(/^folder \/etc\/ssh: saved in .*$/);
     expect(root.log('calls').slice(-2)).toEqual(['prune', 'prune']);
@@ -280,12 +283,12 @@ describe('old backups', () => {
 
   it('are deleted by the timer’s backup, and not while the command waits', () => {
     root.install('docker', 'true');
-    root.setUp({ volumes: {} });
+    root.setUp({ volumes: {}, onSuccess: undefined });
     root.install('systemctl', '[ "$1" != start ] || bash swarm-backup run');
     root.install('start', START_SCRIPT);
-    recordStarts();
+    root.writeDuringReads();
     root.shell('bash $LOG/bin/start 2>&1 | cat');
-    expect(root.log('pauses')).toEqual(['list', 'unlock']);
+    expect(root.log('pauses')).toEqual(['cat', 'unlock']);
     root.shell('swarm-backup run');
     expect(root.log('pauses')).toContain('prune');
   });
@@ -300,7 +303,8 @@ describe('old backups', () => {
     ).toContain('ssh/unreadable');
     expect(root.snapshots()).toEqual(good);
     tidy();
-    expect(root.snapshots()).toEqual(good);
-    expect(root.shell('swarm-backup restic snapshots --tag incomplete:home')).toContain('1 snapshots');
+    expect(root.snapshots().map(({ time, tags }) => [time, tags.includes('home')])).toEqual([[good[0]?.time, true]]);
+    expect(root.shell('swarm-backup restic snapshots --tag unconfirmed:home')).toContain('1 snapshots');
+    expect(root.shell('swarm-backup restic snapshots')).not.toContain('confirms:');
   });
 });

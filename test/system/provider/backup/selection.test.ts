@@ -40,7 +40,6 @@ it('a machine saves the noted volumes, with or without a container, except for t
   root.shell('echo shop_cache >/var/lib/docker/task-volumes');
   await note('save shop_big', 'skip shop_cache', 'save shop_database', 'save shop_stopped', 'save slot-*');
   expect(saved()).toEqual(['shop_database', 'shop_stopped', 'slot-1']);
-  expect(root.log('pauses')).toEqual(['pause', 'unpause']);
 });
 
 it('a machine that has missed a deployment saves the named volumes that tasks write to', () => {
@@ -128,12 +127,13 @@ it("an application's options are used as they were written, unless the owner has
     'unpaused shop_database',
   );
   expect(root.shell(`stat --format=%a ${NOTES}/shop`)).toBe('600');
+  root.writeDuringReads();
   saved();
-  expect(root.log('pauses')).toEqual(['a  "b" $HOME *', 'second', 'after']);
+  expect(root.pauses()).toEqual(['a  "b" $HOME *', 'second', 'after']);
   root.shell('rm $LOG/pauses');
   root.setUp({ volumes: { shop_database: {} } });
   saved();
-  expect(root.log('pauses')).toEqual(['pause', 'unpause']);
+  expect(root.pauses()).toEqual(['pause', 'unpause']);
 });
 
 it("a new swarm that doesn't know a guest yet doesn't retire the guest's volumes", async () => {

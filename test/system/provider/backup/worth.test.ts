@@ -39,7 +39,7 @@ it('a stack’s volume that is listed for its options may be empty, like a new f
 it('a backup knows its size and the images that wrote it, also after they have stopped', () => {
   root.setUp({ volumes: { shop_database: { pause: false } }, folders: { '/etc/ssh': {} } });
   root.shell(
-    `printf '%s\\n' 'shop_db=db:1@sha256:a shop_database' '' 'shop_x=x:1 shop_database2' 'shop_y=y:1 /etc/ssh/keys' >/var/lib/docker/mounts`,
+    `printf '%s\\n' '1 shop_db=db:1@sha256:a shop_database' '' '2 shop_x=x:1 shop_database2' '3 shop_y=y:1 /etc/ssh/keys' '4 =by-hand /etc/ssh' >/var/lib/docker/mounts`,
   );
   backUp();
   expect(writersOf(root.newest('/etc/ssh'), root.snapshots())).toEqual({ shop_y: 'y:1' });

@@ -49,6 +49,19 @@ it('a pinned volume is saved on its node, and any copy on another node is old', 
   expect(noteOn('n5')).toEqual(['old app_data', 'require app_data']);
 });
 
+it('a folder that pins a service is saved on its node, but no folder that pins nothing', async () => {
+  for (const folder of ['/srv/old letters', '/srv/site', '/tmp'])
+    scene.simulation.machine('n4').files.makeFolder(folder);
+  await deploy({ web: service('n4', ['/srv/old letters/:/letters', '/srv/site:/site:ro', '/tmp:/tmp']) });
+  expect(noteOn('n4')).toEqual(['require /srv/old%20letters', 'save /srv/old%20letters']);
+  expect(noteOn('n5')).toEqual(['old /srv/old%20letters', 'require /srv/old%20letters']);
+});
+
+it('the nodes learn which volume has a well-known database', async () => {
+  await deploy({ db: service('n4', ['data:/var/lib/clickhouse']) });
+  expect(noteOn('n4')).toContain('database app_data');
+});
+
 it('a share, and the volumes of a template and of a stopped service, are saved', async () => {
   await deploy({
     web: service('n4', ['share:/share']),
