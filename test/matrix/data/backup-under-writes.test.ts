@@ -4,7 +4,7 @@
  * @steps
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LabMachines } from '../../support/existing';
 import { DATA, PLAIN_UP, postgres, PostgresProject } from '../../support/labs/postgres-project';
 import { labImage } from '../../support/labs/stack-trial';
