@@ -32,7 +32,10 @@ async function close(): Promise<void> {
   expect(machines.simulation.record.violations).toEqual([]);
 }
 
-/** Lists the services that lose a running task during an action. */
+/**
+ * Lists the services that lose a running task during an action. Leaves out those of HTTPS, which the upgrade replaces
+ * for their new health check.
+ */
 async function replacedBy(action: () => Promise<unknown>): Promise<string[]> {
   const { simulation } = machines;
   const running = (): Task[] => {
@@ -43,7 +46,8 @@ async function replacedBy(action: () => Promise<unknown>): Promise<string[]> {
   await action();
   const after = running();
   const ended = before.filter((task) => !after.includes(task));
-  return [...new Set(ended.map(({ service }) => service.Spec.Name))].sort();
+  const names = ended.map(({ service }) => service.Spec.Name).filter((name) => !name.startsWith('https'));
+  return [...new Set(names)].sort();
 }
 
 /** Lists the volumes that n1 loses during an action. */
@@ -95,6 +99,14 @@ describe('after the upgrade', () => {
     const results = await Promise.all(projects.map((project) => project.run('preview', '--refresh')));
     expect(results.flatMap(({ changes }) => changes)).toEqual([]);
   });
+
+  it.each(['campus_audit', 'campus_gallery'])(
+    'a restart of %s keeps the files of its unnamed volumes',
+    async (name) => {
+      expect(await replacedBy(() => machines.project.command('restart', 'e2e-campus', name))).toEqual([name]);
+      expectAllFiles();
+    },
+  );
 
   it('the temporary guest keeps its files in a new release', async () => {
     const { stacks } = releasedPreview.config as { stacks?: Record<string, object> };

@@ -15,6 +15,7 @@ const FIRST = [
   'provider/library',
   'provider/swarm/takeover',
   'provider/compatibility/released-labs',
+  'provider/compatibility/released-guests',
   'provider/pulumi-cloud',
   'provider/hosts',
   'provider/command/screens',
