@@ -122,7 +122,7 @@ export const DURATIONS: Durations = {
   'upgrade-from-0.3': 700,
   'upgrade-from-0.4': 700,
   'upgrade-from-0.5': 750,
-  'upgrade-site-from-0.5': 600,
+  'upgrade-site-from-0.6': 600,
   values: 250,
   verdict: 1500,
   'virtualbox-boot': 1390,

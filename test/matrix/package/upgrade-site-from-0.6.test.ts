@@ -1,5 +1,5 @@
 /**
- * A project of version 0.5.0 with a database, a built image in two releases, an HTTPS site and a backup gets this version.
+ * A project of version 0.6.0 with a database, a built image in two releases, an HTTPS site and a backup gets this version.
  * @steps
  */
 import { LabMachines } from '../../support/existing';
@@ -27,7 +27,7 @@ function release(text: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  await project.create('14a0a8a3');
+  await project.create('383be510');
   browser = new Browser(LAB);
   const web = { build: 'web', stop_grace_period: '1s', deploy: { replicas: 2 } };
   const services = { web, db: postgres({ volumes: [`data:${DATA}`] }) };
@@ -44,7 +44,7 @@ beforeAll(async () => {
   await rows.create('shop_db');
   await release('second');
   await project.succeed('npx pulumi-swarm backup');
-  expect([await project.succeed('npx pulumi-swarm --version'), await page()]).toEqual(['0.5.0\n', 'second']);
+  expect([await project.succeed('npx pulumi-swarm --version'), await page()]).toEqual(['0.6.0\n', 'second']);
   await project.install((await project.pack()).file);
 });
 
@@ -54,15 +54,17 @@ afterAll(async () => {
   browser.close();
 });
 
-it('has its rows after the upgrade, and its site with the same authority', async () => {
+it('has its tasks and rows after the upgrade, and its site with the same authority', async () => {
+  const tasks = await project.tasks('shop_');
   expect(await project.succeed(UP)).toContain('production: healthy');
+  expect([tasks.length, await project.tasks('shop_')]).toEqual([3, tasks]);
   expect(await page()).toBe('second');
   await rows.check('shop_db');
   await project.succeed('npx pulumi-swarm drift');
   await project.succeed('npx pulumi-swarm preview -- --expect-no-changes');
 });
 
-it('returns to an image that 0.5.0 has built', async () => {
+it('returns to an image that 0.6.0 has built', async () => {
   await project.succeed('npx pulumi-swarm rollback shop --to 1');
   expect(await page()).toBe('first');
   await rows.check('shop_db');
@@ -73,7 +75,7 @@ it('makes a new release', async () => {
   expect(await page()).toBe('third');
 });
 
-it('gets deleted rows back from the backup of 0.5.0', async () => {
+it('gets deleted rows back from the backup of 0.6.0', async () => {
   await rows.delete('shop_db');
   await project.succeed('npx pulumi-swarm restore --volume shop_data');
   await rows.check('shop_db');
