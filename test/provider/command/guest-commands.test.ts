@@ -154,3 +154,21 @@ it('lets the owner remove a guest that has forgotten its state', async () => {
   expect(await succeeding(infra.command('guests'))).toContain('staging has no guests');
   expect(services().filter((name) => name.includes('main'))).toEqual([]);
 });
+
+it('keeps a temporary guest from the volume that this guest has left, until it takes another name', async () => {
+  const volumes = (): string[] =>
+    simulation.machines.flatMap((machine) => [...machine.volumes.keys()].filter((name) => name.startsWith('shop-')));
+  const write = (volume: string): void => {
+    const web = { image: 'web:1', volumes: [`${volume}:/files`], deploy: { update_config: { monitor: '100ms' } } };
+    shop.write('compose.yaml', stringify({ services: { web }, volumes: { [volume]: {} } }));
+  };
+  shop.configure('main', guestSettings({ temporary: true, https: undefined }));
+  write('files');
+  expect(await failing(shop.command('up main'))).toMatch(/the volume shop-main_files exists already on n\d/);
+  expect(await failing(shop.command('volumes remove main shop-main_files --yes'))).toContain('no volume that only');
+  write('uploads');
+  await succeeding(shop.command('up main'));
+  expect(volumes().sort()).toEqual(['shop-main_files', 'shop-main_uploads']);
+  await succeeding(shop.command('down main --yes'));
+  expect(volumes()).toEqual(['shop-main_files']);
+});
