@@ -86,13 +86,10 @@ export async function changeMember(
   } else {
     // A drain ends, and with it the temporary pins of the services that have data on the node.
     const swarm = await readSwarm(onManager, context);
+    // Stacks are deployed after the nodes, so their records lack a new `shared`.
     const policies = run.environment.declaration?.volumePolicies;
-    await assertNoOtherWriters(
-      { starts: startsAfterDrain(swarm, nodeId), swarm, policies },
-      attempted,
-      access,
-      context,
-    );
+    const starts = startsAfterDrain(swarm, nodeId);
+    await assertNoOtherWriters({ starts, swarm, policies }, attempted, access, context);
     await guardNode({ nodeId, attempted }, access, context, () => apply(inputs));
     await removeTemporaryPins(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
   }
