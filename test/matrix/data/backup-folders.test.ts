@@ -26,7 +26,7 @@ PERL
 : >/root/reports; systemd-run --quiet perl /root/receiver.pl`;
 
 describe('backups of a folder and a share', () => {
-  const machines = LabMachines.withDocker('backup-folders', '10.127.0', '22', 1024);
+  const machines = LabMachines.withDocker('bfolders', '10.127.0', '22', 1024);
   let environment: Environment;
 
   const backUp = (number: number): Promise<string> => machines.shell.run(machines.get(number), BACK_UP, LIMIT_SECONDS);

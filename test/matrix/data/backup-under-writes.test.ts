@@ -40,7 +40,7 @@ const MOMENT = fc.record({
 });
 
 describe(`backups of PostgreSQL under writes (SEED=${SEED})`, () => {
-  const machines = LabMachines.withDocker('backup-under-writes', '10.126.0', '22', 1024, 2048);
+  const machines = LabMachines.withDocker('bwrites', '10.126.0', '22', 1024, 2048);
   const project = new PostgresProject(machines, [1]);
   const rows = new PostgresRows(machines, [1]);
   /** For each backup that has succeeded, the number of payments that were committed before it began. */
