@@ -118,7 +118,7 @@ function describeFix(login: LoginToTry, client: DatabaseClient, environment: str
  * Returns a script that logs in with the container's own settings, and what to type there. So the user needn't know the
  * old password, and no password is in the arguments of a process.
  */
-export function passwordChange(
+function passwordChange(
   user: Setting | string,
   password: Setting | undefined,
   client: DatabaseClient,

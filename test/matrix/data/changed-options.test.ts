@@ -78,5 +78,5 @@ it('drift finds a volume with other options on the worker', async () => {
   await machines.run(2, 'until docker container prune --force; docker volume rm shop_pages; do sleep 1; done');
   await machines.run(2, `docker volume create ${options.join(' ')} shop_pages`);
   await machines.run(1, 'docker service scale --detach shop_web=1');
-  expect(await fail(DRIFT)).toContain('volumes.pages');
+  expect(await fail(DRIFT)).toContain('with the volume pages, which differs from the compose file');
 });

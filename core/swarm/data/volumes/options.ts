@@ -45,7 +45,7 @@ export function declaredVolumes(stack: string, { services, volumes }: StackModel
 }
 
 /** Returns the driver and options that a mount asks for. */
-export function storageFor({ VolumeOptions }: ApiMount): Storage {
+function storageFor({ VolumeOptions }: ApiMount): Storage {
   const { Name = 'local', Options = {} } = VolumeOptions?.DriverConfig ?? {};
   return { Driver: Name, Options };
 }
