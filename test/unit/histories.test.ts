@@ -30,13 +30,15 @@ it('histories have one to five nodes, 10 to 30 steps, and every kind of step', (
 });
 
 it('only the upper half of the seeds gives histories with a guest', () => {
-  expect(alone.map(formatHistory).join()).not.toContain('guest');
+  expect(alone.map(formatHistory).join()).not.toMatch(/guest|preview/);
   expect(new Set(withGuest.map(({ steps }) => steps[0]))).toEqual(new Set(['guest-up']));
 });
 
 it('histories have every layout of the database, and no other', () => {
   expect(new Set(histories.map(({ layout }) => layout))).toEqual(new Set(Object.keys(LAYOUTS)));
-  expect(() => parseHistory('1+0 below: up')).toThrow('below is none of the layouts: plain, exact, above, unmounted');
+  expect(() => parseHistory('1+0 below: up')).toThrow(
+    'below is none of the layouts: plain, exact, above, unmounted, folder, compose',
+  );
 });
 
 it('the files always have an odd number of managers, and an active node', () => {

@@ -67,6 +67,10 @@ it.each([
     'a worker that was down replaces the only manager',
     '1+1: off node2, source, up, remove-node node1, on node2, source',
   ],
+  ['a first up doesn’t start a database beside that of compose', '1+0 compose:'],
+  ['a restart doesn’t start a database beside that of compose', '1+0: compose-up owner writable, restart db'],
+  ['a preview doesn’t get the owner’s volume', '1+0: preview-up owner'],
+  ['a preview doesn’t get the volume that a guest has left', '1+0: guest-up, guest-down, preview-up guest'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });

@@ -19,22 +19,30 @@ export const IMAGES = {
   db18: { name: 'history/db:18', volume: HOME, data: `${HOME}/18/docker` },
 } satisfies Record<string, Image>;
 
-/** The database's image, and the target of its named volume: at the image's `VOLUME`, above it, or nowhere. */
+/**
+ * The database's image, and the target of its named volume: at the image's `VOLUME`, above it, or nowhere. `folder` has a
+ * folder of the node instead. With `compose`, a container of docker compose has written the first row, and still runs.
+ */
 export const LAYOUTS = {
   plain: { image: IMAGES.db, target: '/data' },
   exact: { image: IMAGES.db17, target: IMAGES.db17.volume },
   above: { image: IMAGES.db17, target: HOME },
   unmounted: { image: IMAGES.db17, target: undefined },
+  folder: { image: IMAGES.db, target: '/data' },
+  compose: { image: IMAGES.db, target: '/data' },
 };
 export type Layout = keyof typeof LAYOUTS;
 
-/** An empty folder that each machine has. */
-export const NODE_FOLDER = '/mnt';
+const OTHER_FOLDER = '/mnt';
+/** Empty folders that each machine has. Those in /srv are for the layout `folder`. */
+export const NODE_FOLDERS = [OTHER_FOLDER, '/srv/shop', '/srv/shop2', '/srv/guest'];
 
 export interface Database {
   layout: Layout;
   /** An edit that takes the rows away: its mount has another target, is removed, or is a folder of the node. */
   mountChange?: 'target' | 'removed' | 'folder';
+  /** True if its volume or folder has another name. */
+  isRenamed?: true;
   /** True if it has the image that keeps its rows elsewhere. */
   hasNextImage?: true;
 }
@@ -43,12 +51,13 @@ export function imageOf({ layout, hasNextImage }: Database): Image {
   return hasNextImage ? IMAGES.db18 : LAYOUTS[layout].image;
 }
 
-/** Returns `volumes` of the service in the compose file. */
-export function mountsOf({ layout, mountChange }: Database): string[] {
+/** Returns `volumes` of the service in the compose file. @param stack its id */
+export function mountsOf({ layout, mountChange, isRenamed }: Database, stack: string): string[] {
   const { target } = LAYOUTS[layout];
-  if (mountChange === 'folder') return [`${NODE_FOLDER}:${target ?? IMAGES.db17.volume}`];
+  if (mountChange === 'folder') return [`${OTHER_FOLDER}:${target ?? IMAGES.db17.volume}`];
   if (mountChange === 'removed' || target === undefined) return [];
-  return [`data:${mountChange === 'target' ? '/elsewhere' : target}`];
+  const source = layout === 'folder' ? `/srv/${stack}${isRenamed ? '2' : ''}` : 'data';
+  return [`${source}:${mountChange === 'target' ? '/elsewhere' : target}`];
 }
 
 /** Returns the parts of `Config` in the Engine API by which the images differ. */
@@ -59,12 +68,13 @@ export function configOf({ volume, data }: Image): { Volumes?: Record<string, ob
   };
 }
 
-/** Returns the name of the volume in which a container has a folder; undefined if the folder is in none. */
-export function volumeAt(
+/** Returns the volume or the node's folder in which a container has a folder; undefined if it is in no mount. */
+export function placeAt(
   folder: string,
-  mounts: readonly { Name?: string; Destination: string }[],
+  mounts: readonly { Name?: string; Source: string; Destination: string }[],
 ): string | undefined {
-  return mounts
+  const [innermost] = mounts
     .filter(({ Destination }) => `${folder}/`.startsWith(`${Destination}/`))
-    .sort((one, other) => other.Destination.length - one.Destination.length)[0]?.Name;
+    .sort((one, other) => other.Destination.length - one.Destination.length);
+  return innermost?.Name ?? innermost?.Source;
 }

@@ -7,8 +7,8 @@ import { type Answer, imageOfRole, type Observation, SITE_PORT, variableOf } fro
 export interface View extends Observation {
   /** The node on which the database has written its rows. */
   dataNode?: string;
-  /** The same for the database of the guest, while it is in the swarm. */
-  guestDataNode?: string;
+  /** The same for the databases of the guest and the preview, while they are in the swarm. */
+  guestDataNodes?: (string | undefined)[];
   /** Names of the services that were scaled by hand, with their replicas. */
   scaled: ReadonlyMap<string, number>;
 }

@@ -1,5 +1,6 @@
 /** The exceptions that the manual makes from rules 1, 3 and 5, each under the page and the words that state it. */
 import { isDeepStrictEqual } from 'node:util';
+import { isRefusedForCompose } from './compose';
 import {
   isAllowed,
   isDrained,
@@ -16,6 +17,7 @@ import {
   type View,
 } from './differences';
 import { admits, CLIENTS, type Files, isBroken, leavesRows, type Role, servicesOf, type Stack } from './files';
+import { isRefusedForPreview } from './holders';
 import { type Situation } from './steps';
 import { type Answer, serviceWithRole, SITE_PORT } from './world';
 
@@ -77,9 +79,25 @@ export function undeclaredManager({ nodes }: Files, view: View): string | undefi
 }
 
 /** Lists the nodes with rows that the files no longer have. */
-export function removedDataNodes({ nodes }: Files, { dataNode, guestDataNode }: View): string[] {
-  const holding = new Set([dataNode, guestDataNode].flatMap((node) => node ?? []));
+export function removedDataNodes({ nodes }: Files, { dataNode, guestDataNodes = [] }: View): string[] {
+  const holding = new Set([dataNode, ...guestDataNodes].flatMap((node) => node ?? []));
   return [...holding].filter((node) => !nodes.some(({ name }) => name === node));
+}
+
+/** True if the database runs, and a run has no reason to replace its task. */
+function leavesDatabaseAlone({ now, earlier, before, hasDrift, isMoving, replaced }: Attempt): boolean {
+  const settingsOf = ({ stacks: [shop] }: Files): unknown => {
+    const service = shop?.services.find(({ role }) => role === 'db');
+    return [shop?.name, shop?.pull, shop?.database, { ...service, port: service?.port?.number }];
+  };
+  return (
+    before.containers.some(({ role }) => role === 'db') &&
+    earlier.every((files) => isDeepStrictEqual(settingsOf(files), settingsOf(now.files))) &&
+    nodeDifferences(now.files, before).length === 0 &&
+    !hasDrift &&
+    !isMoving &&
+    replaced.length === 0
+  );
 }
 
 /** Mistakes in the files, for which `up` has to fail. */
@@ -102,6 +120,9 @@ export const OBSTACLES: typeof MISTAKES = {
   'volumes.md: a service whose volume is gone only starts empty if the user agrees': ({ areRowsGone, text }) =>
     areRowsGone && new RegExp(FIX_TO_START_EMPTY).test(text),
   'releases.md: up fails at its limit while a service may be converting its data': ({ text }) => isLeftConverting(text),
+  'volumes.md: no service starts where somebody else’s container writes': (attempt) =>
+    isRefusedForCompose(attempt.text, attempt.before) && !leavesDatabaseAlone(attempt),
+  'applications.md: nobody else gets the volume of a preview': ({ text, now }) => isRefusedForPreview(text, now),
   'images can’t be pulled': ({ now }) => now.isRegistryAway,
   'recovery.md: up ends with an error while a pinned service waits for a dead node': ({ now, before, stacks, text }) =>
     isVerdict(text) && now.off.has(before.dataNode ?? '') && stacks.some(({ id }) => id === 'shop'),
@@ -213,6 +234,8 @@ export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean>
     servicesOf(now.files).some((service) => service.port?.number === port && !admits(service, client)),
   'releases.md: a stack keeps its new version while a service may be converting its data': ({ role }, { text }) =>
     role !== 'blog' && isLeftConverting(text),
+  'releases.md: a service keeps a new image that has changed its files, and so does its stack': ({ role }, { text }) =>
+    role !== 'blog' && /_db2? keeps its new image, as the old one may no longer read its data/.test(text),
   'https.md: a site waits for the proxies if its service has made way for a successor': ({ port }, attempt) => {
     const { stacks, before, after } = attempt;
     const old = serviceWithRole(before, 'web')?.Spec;

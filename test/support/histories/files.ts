@@ -34,9 +34,9 @@ export interface Stack {
   source: string;
   secret: string;
   pull?: string;
-  /** The name of the database's volume. */
-  volume: string;
-  /** Only the shop has one. */
+  /** The `name` of the database's volume. Default: it is named after the stack. */
+  volume?: string;
+  /** The blog has none. */
   database?: Database;
 }
 
@@ -64,13 +64,25 @@ const DATABASE_PORT = 5432;
 export const GUEST_PORT = 8003;
 export const PORTS = [...WEB_PORTS, CACHE_PORT, DATABASE_PORT, GUEST_PORT];
 
-/** The name of the guest's environment, and of its stack. */
+/** The names of the guests' environments: a lasting one, and a temporary one. */
 export const GUEST = 'guest';
-export const isOfGuest = (service: string): boolean => service.startsWith(`${GUEST}_`);
+export const PREVIEW = 'demo';
+export const GUEST_STACK = `${GUEST}-${PREVIEW}`;
+export const PREVIEW_SERVICE = 'preview';
+/** The names for the preview's stack, by whose volume then has the same name as its own, `<stack>_data`. */
+export const PREVIEW_STACKS = { nobody: PREVIEW, owner: `shop_${PREVIEW}`, guest: GUEST_STACK };
+
+export function holderOf(service: string): 'owner' | 'guest' | 'preview' {
+  if (service.endsWith(`_${PREVIEW_SERVICE}`)) return 'preview';
+  return service.startsWith(`${GUEST_STACK}_`) ? 'guest' : 'owner';
+}
+
+/** The name of a container that is no task of the swarm. */
+export const COMPOSE_CONTAINER = 'old-db-1';
 
 /** `up` looks the name up, which takes no DNS server for this one. */
 export const SITE = 'localhost';
-export const VOLUME = 'shop_data';
+const VOLUME = 'shop_data';
 
 export const isJob = (role: Role): boolean => role === 'migrate' || role === 'report';
 export const isBuilt = (role: Role): boolean => role === 'web' || isJob(role);
@@ -109,13 +121,11 @@ export function isBroken({ source, services }: Stack): boolean {
 }
 
 /** True if the database would get another place for its rows than at the first `up`. */
-export function leavesRows({ id, name, services, volume, database }: Stack): boolean {
+export function leavesRows({ id, name, services, database }: Stack): boolean {
   if (!database) return false;
-  if (database.mountChange ?? database.hasNextImage) return true;
+  if (database.mountChange ?? database.hasNextImage ?? database.isRenamed) return true;
   // Without a mount, its volume is named after the stack and the service.
-  return database.layout === 'unmounted'
-    ? name !== id || !services.some((one) => one.name === 'db')
-    : volume !== VOLUME;
+  return database.layout === 'unmounted' && (name !== id || !services.some((one) => one.name === 'db'));
 }
 
 /** Returns the element that a step has named. */

@@ -1,32 +1,18 @@
 /** Plays the steps of a guest, and checks the six rules for it. It is a second environment of the owner's project. */
-import { isDeepStrictEqual } from 'node:util';
 import { type ApiService } from '../../../core/docker/types';
+import { type Compose, isRefusedForCompose } from './compose';
 import { missingAnswers, nameOf, nodesOf, serviceDifferences, takesTasks, type View } from './differences';
-import { GUEST, GUEST_PORT, isBroken, isOfGuest, newService, newStack, type Stack } from './files';
+import { GUEST, GUEST_PORT, GUEST_STACK, isBroken, newService, newStack, type Stack } from './files';
+import { changedServices, isRefusedForPreview, partOf, type Run } from './holders';
 import { type CommandResult, type RunOptions } from './project';
 import { Rows } from './rows';
 import { type Situation } from './steps';
 import { EarlyEnd, requireNone, Violation } from './violation';
-import { type Observation, serviceWithRole, SITE_PORT } from './world';
-
-/** Runs a command with these stacks in the guest's file, and looks at what it has done. */
-type Run = (stacks: Stack[], command: string, options: string[], how?: RunOptions) => Promise<CommandResult>;
-
-/** Returns the nodes and images, and the services of either the owner or the guest. */
-export function partOf(holder: 'owner' | 'guest', { swarm, containers, answers, images }: Observation): Observation {
-  const isGuest = holder === 'guest';
-  const services = swarm?.services.filter(({ Spec }) => isOfGuest(Spec.Name) === isGuest) ?? [];
-  return {
-    swarm: swarm && { ...swarm, services },
-    containers: containers.filter(({ service }) => isOfGuest(service) === isGuest),
-    answers: answers.filter(({ port }) => (port === GUEST_PORT) === isGuest),
-    images,
-  };
-}
+import { NOTHING_SEEN, type Observation, serviceWithRole, SITE_PORT } from './world';
 
 export class Guest {
-  rows = new Rows();
-  view: View = { containers: [], answers: [], images: {}, scaled: new Map() };
+  rows = new Rows('guest');
+  view: View = { ...NOTHING_SEEN, scaled: new Map() };
   private before = this.view;
   private owner: Observation = this.view;
   /** What its files say. Undefined before its first step. */
@@ -58,14 +44,14 @@ export class Guest {
     this.hasDatabase = serviceWithRole(own, 'db') !== undefined;
     if (this.rows.node === undefined || nodesOf(own).map(nameOf).includes(this.rows.node)) return;
     if (this.hasDatabase) throw new Violation(4, 'a node has left with the rows of the guest');
-    this.rows = new Rows();
+    this.rows = new Rows('guest');
   }
 
   afterPrune(removed: Record<string, string[]>): void {
     this.rows.afterPrune(removed);
     if (!this.rows.loss) return;
     if (this.hasDatabase) throw new EarlyEnd('the rows of the guest were pruned');
-    this.rows = new Rows();
+    this.rows = new Rows('guest');
   }
 
   /** The owner may move the guest's tasks to other nodes, but they stay what they are, and keep answering. */
@@ -92,9 +78,9 @@ export class Guest {
   }
 
   /** Rule 6: once the owner is healthy, one `up` brings the guest back, with its rows. */
-  async repair(code: string): Promise<void> {
+  async repair(code: string, compose: Compose): Promise<void> {
     if (!this.stack) return;
-    await this.take('guest-up', [], code);
+    await compose.withFix(() => this.take('guest-up', [], code));
     if (this.deployed !== this.stack) throw new Violation(6, 'the guest can’t release to a healthy swarm');
   }
 
@@ -102,7 +88,7 @@ export class Guest {
   private async up(stack: Stack, how: RunOptions = {}): Promise<void> {
     const result = await this.run([stack], 'up', ['--yes', ...(how.isPlain ? ['--skip-preview'] : [])], how);
     if (result.wasKilled) this.deployed = undefined;
-    else if (result.status !== 0) this.afterFailure(stack);
+    else if (result.status !== 0) this.afterFailure(stack, result.text);
     else {
       this.deployed = stack;
       const found = [...this.faults(this.view), ...(isBroken(stack) ? ['it is broken'] : [])];
@@ -114,8 +100,8 @@ export class Guest {
     }
   }
 
-  private afterFailure(stack: Stack): void {
-    const reason = isBroken(stack) ? 'the release is broken' : this.obstacle();
+  private afterFailure(stack: Stack, text: string): void {
+    const reason = isBroken(stack) ? 'the release is broken' : this.obstacle(text);
     if (reason === undefined) throw new Violation(5, 'a valid release of the guest has failed');
     this.note(reason);
     const hadFaults = this.faults(this.before).length > 0;
@@ -129,7 +115,7 @@ export class Guest {
     const name = serviceWithRole(this.owner, 'migrate')?.Spec.Name.replace(/_.*/, '') ?? this.now.stack('shop').name;
     const claimed = { ...newStack('claimed', [newService('worker')]), name };
     const { status, text } = await this.run([stack, claimed], 'up', ['--yes']);
-    if (status === 0 || !(text.includes(`the stack ${name} belongs to `) || this.obstacle()))
+    if (status === 0 || !(text.includes(`the stack ${name} belongs to `) || this.obstacle(text)))
       throw new Violation(6, 'the guest isn’t told that the owner holds a stack');
     requireNone(3, 'a refused guest has changed its services', changedServices(this.before, this.view));
   }
@@ -143,10 +129,14 @@ export class Guest {
   }
 
   /** Rule 5: returns the reason for which a valid release may fail. */
-  private obstacle(): string | undefined {
+  private obstacle(text: string): string | undefined {
     if (!this.before.swarm) return 'the swarm has no quorum';
     if (!nodesOf(this.before).some(takesTasks)) return 'no node takes tasks';
     if (this.now.isRegistryAway) return 'images can’t be pulled';
+    if (isRefusedForCompose(text, this.before))
+      return 'volumes.md: no service starts where somebody else’s container writes';
+    if (isRefusedForPreview(text, this.now))
+      return 'applications.md: nobody else gets the stack or the volume of a preview';
     return this.isDataNodeOff
       ? 'recovery.md: up ends with an error while a pinned service waits for a dead node'
       : undefined;
@@ -157,7 +147,7 @@ export class Guest {
   }
 
   private withoutWaitingDatabase(faults: string[]): string[] {
-    return faults.filter((fault) => !(this.isDataNodeOff && fault.startsWith(`${GUEST}_db has 0 of`)));
+    return faults.filter((fault) => !(this.isDataNodeOff && fault.startsWith(`${GUEST_STACK}_db has 0 of`)));
   }
 
   /** It has a published port, and no site. */
@@ -171,23 +161,10 @@ export class Guest {
     const web = newService('web', { replicas: 2, port: { number: GUEST_PORT, audience: 'anybody' } });
     return {
       ...newStack(GUEST, [web, newService('db'), newService('migrate')]),
+      name: GUEST_STACK,
       source: this.now.fresh(source),
-      volume: `${GUEST}_data`,
+      volume: `${GUEST_STACK}_data`,
       database: { layout: this.now.database.layout },
     };
   }
-}
-
-/** Lists the services that have come, gone or changed. @param compared default: all of the spec */
-function changedServices(
-  { swarm: before }: Observation,
-  { swarm: after }: Observation,
-  compared = ({ Spec }: ApiService): unknown => Spec,
-): string[] {
-  if (!before || !after) return [];
-  const isIn = ({ services }: typeof after, one: ApiService): boolean =>
-    services.some((other) => other.ID === one.ID && isDeepStrictEqual(compared(other), compared(one)));
-  return [...before.services, ...after.services]
-    .filter((service) => !isIn(before, service) || !isIn(after, service))
-    .map(({ Spec }) => Spec.Name);
 }

@@ -1,15 +1,17 @@
 /** Runs a history on lab machines. Its requests come from the lab's network, from two addresses that are no nodes. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type ApiService } from '../../../core/docker/types';
 import { LabMachines } from '../existing';
 import { labKeyFile } from '../lab';
-import { configOf, IMAGES, volumeAt } from './database';
-import { CLIENTS, PORTS, required, type Role, SITE } from './files';
+import { configOf, IMAGES, NODE_FOLDERS, placeAt } from './database';
+import { CLIENTS, COMPOSE_CONTAINER, PORTS, required, type Role, SITE } from './files';
 import {
   type Answer,
+  type ComposeMount,
   type Container,
   isAtRest,
   type Observation,
@@ -23,12 +25,15 @@ import {
 const REST_MS = 75_000;
 /** A closed port never answers. */
 const REQUEST_SECONDS = '3';
+/** The number of the machine with the backups' repository. No history has so many nodes. */
+const STORAGE = 40;
 const MANIFESTS = 'application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json';
 
 interface ListedContainer {
   Id: string;
+  Names: string[];
   Labels: Record<string, string>;
-  Mounts: { Name?: string; Destination: string }[];
+  Mounts: { Name?: string; Source: string; Destination: string; RW: boolean }[];
 }
 
 const numberOf = (node: string): number => Number(node.replace('node', ''));
@@ -68,7 +73,9 @@ export class LabWorld implements World {
 
   async switchOn(nodes: readonly string[]): Promise<void> {
     await this.machines.boot(...nodes.map(numberOf));
-    await Promise.all(nodes.map((node) => this.run(node, 'systemctl start docker')));
+    await Promise.all(
+      nodes.map((node) => this.run(node, `systemctl start docker && mkdir -p ${NODE_FOLDERS.join(' ')}`)),
+    );
     for (const node of nodes) this.running.add(node);
   }
 
@@ -150,6 +157,44 @@ export class LabWorld implements World {
     return removed.some((path) => path.endsWith('/converting'));
   }
 
+  async startCompose({ node, place, isReadOnly }: ComposeMount, row?: string): Promise<void> {
+    const options = `--name ${COMPOSE_CONTAINER} --restart always --init --volume ${place}:/data:${isReadOnly ? 'ro' : 'rw'}`;
+    // The registry may be away, and Docker may not know it yet. So the image is the machine's own shell.
+    const mounts = '--volume /usr:/usr:ro --volume /lib:/lib:ro --volume /lib64:/lib64:ro';
+    await this.run(node, 'tar --create --files-from /dev/null | docker import - compose:1');
+    await this.run(node, `docker run --detach ${options} ${mounts} compose:1 /usr/bin/sleep infinity`);
+    if (row !== undefined)
+      await this.run(node, `docker exec ${COMPOSE_CONTAINER} /usr/bin/sh -c 'echo ${row} >>/data/rows'`);
+  }
+
+  async removeCompose(node: string): Promise<void> {
+    await this.run(node, `docker rm --force ${COMPOSE_CONTAINER}`);
+  }
+
+  async runFixForCompose(node: string, command: string): Promise<void> {
+    await this.run(node, command);
+  }
+
+  async openRepository(): Promise<object> {
+    await this.machines.boot(STORAGE);
+    const { address, hostKey } = this.machines.get(STORAGE);
+    return { repository: `sftp:root@${address}:/srv/backups`, hostKey, privateKey: readFileSync(labKeyFile, 'utf8') };
+  }
+
+  async backUp(nodes: readonly string[]): Promise<boolean> {
+    const outputs = await Promise.all(
+      nodes.map((node) => this.run(node, 'systemctl start swarm-backup || echo failed')),
+    );
+    return outputs.flat().length === 0;
+  }
+
+  async savedRows(node: string, place: string): Promise<string[] | undefined> {
+    const restore = `swarm-backup restic restore latest --no-lock --quiet --host ${node} --tag volume:${place}`;
+    const read = 'find /root/saved -name rows -exec cat {} +';
+    const rows = await this.run(node, `rm -rf /root/saved; ${restore} --target /root/saved && ${read} || echo none`);
+    return rows.includes('none') ? undefined : rows;
+  }
+
   /** Pulumi takes some seconds to start, and a release about half a minute. */
   atMoment(moment: number, act: () => void): () => void {
     const timer = setTimeout(act, 4000 + moment * 2000);
@@ -166,8 +211,14 @@ export class LabWorld implements World {
       const listed = await this.get<{ RepoTags?: string[] }[]>(node, 'images/json');
       return [node, listed.flatMap(({ RepoTags }) => RepoTags ?? [])] as const;
     });
+    const volumes = nodes.map(async (node) => {
+      const { Volumes } = await this.get<{ Volumes: { Name: string }[] }>(node, 'volumes');
+      return [node, Volumes.map(({ Name }) => Name)] as const;
+    });
     return {
       swarm,
+      volumes: Object.fromEntries(await Promise.all(volumes)),
+      composeMounts: (await Promise.all(nodes.map((node) => this.composeMountsOn(node)))).flat(),
       containers: containers.flat(),
       images: Object.fromEntries(await Promise.all(images)),
       answers: (await Promise.all(nodes.flatMap((node) => this.requestsTo(node)))).flat(),
@@ -210,11 +261,19 @@ export class LabWorld implements World {
       const [, role, code = '', variable = '', secret = ''] = /^(\w+) (\S+) (\S+) ?(\S*)$/.exec(page) ?? [];
       if (!role) continue;
       const hadTwoWriters = rows.includes('two-writers');
-      const data = folder ? { folder, volume: volumeAt(folder, Mounts), rows, hadTwoWriters } : undefined;
+      const data = folder ? { folder, place: placeAt(folder, Mounts), rows, hadTwoWriters } : undefined;
       const service = Labels['com.docker.swarm.service.name'] ?? '';
       found.push({ id, node, service, role: role as Role, code, variable, secret, data });
     }
     return found;
+  }
+
+  private async composeMountsOn(node: string): Promise<ComposeMount[]> {
+    const containers = await this.get<ListedContainer[]>(node, 'containers/json');
+    const { Mounts = [] } = containers.find(({ Names }) => Names.includes(`/${COMPOSE_CONTAINER}`)) ?? {};
+    return Mounts.filter(({ Destination }) => Destination === '/data').map(({ Name, Source, RW }) => {
+      return { node, place: Name ?? Source, isReadOnly: !RW };
+    });
   }
 
   private requestsTo(node: string): Promise<Answer[]>[] {

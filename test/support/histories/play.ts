@@ -1,17 +1,15 @@
 /** Plays one history: a first `up`, its steps, and in the end the repair of rule 6. */
 import { type Installation } from '../installation';
+import { Backups } from './backups';
+import { Compose } from './compose';
 import { nameOf, nodesOf } from './differences';
-import {
-  arePortsSwapped,
-  FIX_TO_START_EMPTY,
-  removedDataNodes,
-  START_EMPTY,
-  TAKE_OVER,
-  undeclaredManager,
-} from './exceptions';
-import { GUEST, required } from './files';
-import { Guest, partOf } from './guest';
+import { arePortsSwapped, removedDataNodes, START_EMPTY, TAKE_OVER, undeclaredManager } from './exceptions';
+import { GUEST, PREVIEW, PREVIEW_STACKS, required } from './files';
+import { fixIn, needsFix } from './fixes';
+import { Guest } from './guest';
 import { type History } from './history';
+import { partOf, type Run } from './holders';
+import { Preview } from './preview';
 import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './project';
 import { Rules } from './rules';
 import { KINDS, Situation, type Step } from './steps';
@@ -39,12 +37,15 @@ export async function play(
   const outcome: Outcome = { steps: 0, exceptions: [] };
   const project = new Project(installation, world);
   const now = new Situation(history);
-  if (history.steps.some((step) => step.startsWith('guest-'))) now.files.allowsGuests = true;
+  const has = (kind: RegExp): boolean => history.steps.some((step) => kind.test(step));
+  if (has(/^(guest|preview)-/)) now.files.allowsGuests = true;
+  if (has(/^preview-/)) now.stack('shop').volume = `${PREVIEW_STACKS.owner}_data`;
   const player = new Player(now, project, world, log, (exception) => {
     outcome.exceptions.push(exception);
     log(`-- excused: ${exception}`);
   });
   try {
+    if (has(/^(backup|night)/)) project.backup = { ...(await world.openRepository()), password: 'open sesame' };
     await player.begin();
     for (const step of history.steps) {
       log(`== ${++outcome.steps}. ${step}`);
@@ -66,6 +67,9 @@ export async function play(
 class Player {
   private readonly rules: Rules;
   private readonly guest: Guest;
+  private readonly preview: Preview;
+  private readonly compose: Compose;
+  private readonly backups: Backups;
   private pushes = 0;
   /** How the last `up` has ended, if the next one has to refresh. The command knows that by itself. */
   private interruption?: 'killed' | 'outage';
@@ -80,17 +84,33 @@ class Player {
     note: (exception: string) => void,
   ) {
     this.rules = new Rules(now, note);
-    this.guest = new Guest(
-      now,
-      (ofGuest, command, options, how) => this.change(command, options, { ...how, ofGuest }),
-      note,
-    );
+    const runIn =
+      (name: string): Run =>
+      (stacks, command, options, how) =>
+        this.change(command, options, { ...how, ofGuest: { name, stacks } });
+    const removePreview = (): Promise<CommandResult> =>
+      this.change('guests remove', [`${project.name}/${PREVIEW}`, '--yes']);
+    this.guest = new Guest(now, runIn(GUEST), note);
+    this.preview = new Preview(now, runIn(PREVIEW), removePreview, note);
+    this.compose = new Compose(world);
+    this.backups = new Backups(now, world);
   }
 
   async begin(): Promise<void> {
     await this.world.switchOn(this.now.files.nodes.map(({ name }) => name));
     await this.world.push('push-0');
-    await this.up([]);
+    if (this.now.database.layout === 'compose') await this.comeFromCompose();
+    await this.compose.withFix(() => this.up([]));
+  }
+
+  /** Lets docker compose create the database's volume on the last node, with a row. */
+  private async comeFromCompose(): Promise<void> {
+    const { name: node } = required(this.now.files.nodes.at(-1));
+    await this.compose.start(
+      { node, place: required(this.now.stack('shop').volume), isReadOnly: false },
+      this.rules.rows.add(),
+    );
+    await this.observe('world');
   }
 
   async take(step: Step): Promise<void> {
@@ -100,7 +120,8 @@ class Player {
     if (kind === 'add-node') await this.world.switchOn([`node${this.now.machines}`]);
     // Only a command reads the files.
     if (group === 'edit') return;
-    if (group === 'guest') await this.guest.take(kind, words, `push-${this.pushes}`);
+    const guest = kind.startsWith('preview-') ? this.preview : this.guest;
+    if (group === 'guest') await guest.take(kind, words, `push-${this.pushes}`);
     else await (group === 'world' ? this.changeWorld(kind, words) : this.command(kind, words));
     await this.status();
   }
@@ -118,19 +139,25 @@ class Player {
     await world.switchOn([...now.off].filter((name) => !rules.view.swarm || known.includes(name)));
     now.off.clear();
     await this.observe('world');
+    await this.preview.repair(`push-${this.pushes}`);
     let [result, isDeployed] = [await this.status(), rules.isDeployed];
-    for (let fixes = 0; result.status !== 0 || !isDeployed;) {
-      if (result.status !== 0 && ++fixes > MAX_FIXES) throw new Violation(6, 'the printed fixes don’t help');
-      const { words, startsEmpty } = result.status === 0 ? { words: ['up'], startsEmpty: false } : fixIn(result.text);
+    for (let fixes = 0; needsFix(result) || !isDeployed;) {
+      if (needsFix(result) && ++fixes > MAX_FIXES) throw new Violation(6, 'the printed fixes don’t help');
+      const { words, startsEmpty } = needsFix(result) ? fixIn(result.text) : { words: ['up'], startsEmpty: false };
       now.agreesToTakeover ||= result.text.includes(`${TAKE_OVER}=${ENVIRONMENT} `);
       const [command = '', ...options] = words.filter((word) => word !== ENVIRONMENT);
       const how = startsEmpty ? { variables: { [START_EMPTY]: ENVIRONMENT } } : {};
       if (startsEmpty) rules.rows.giveUp(`push-${this.pushes}`);
-      result = await (command === 'up' ? this.up(options, how) : this.change(command, options, how));
+      result = await this.compose.withFix(() =>
+        command === 'up' ? this.up(options, how) : this.change(command, options, how),
+      );
       isDeployed ||= command === 'up' && result.status === 0;
       if (result.status === 0) result = await this.status();
     }
-    await this.guest.repair(`push-${this.pushes}`);
+    await this.guest.repair(`push-${this.pushes}`, this.compose);
+    if (!this.project.backup) return;
+    await this.changeWorld('night', []);
+    await this.status();
   }
 
   /** Follows the refusal of a takeover whose files have none of the swarm's managers. Their number stays odd. */
@@ -145,7 +172,7 @@ class Player {
     ];
   }
 
-  private async changeWorld(kind: string, [subject = '', count]: string[]): Promise<void> {
+  private async changeWorld(kind: string, [subject = '', value]: string[]): Promise<void> {
     const { world, rules } = this;
     const service = serviceWithRole(rules.view, subject);
     if (kind === 'off') await world.switchOff(subject);
@@ -154,13 +181,52 @@ class Player {
     if (kind.startsWith('registry')) await world.setRegistry(this.now.isRegistryAway ? 'away' : 'back');
     if (kind === 'prune') await world.prune();
     if (kind === 'prune-volumes') await this.pruneVolumes(subject);
+    if (kind.startsWith('compose-')) await this.changeCompose(kind, subject, value === 'read-only');
+    if (kind === 'night') await this.night();
     if (kind === 'remove-by-hand' && service) await world.removeService(service);
     if (kind === 'scale-by-hand' && service) {
-      await world.scaleService(service, Number(count));
-      rules.scaled.set(service.Spec.Name, Number(count));
+      await world.scaleService(service, Number(value));
+      rules.scaled.set(service.Spec.Name, Number(value));
     }
     rules.hasDrift ||= service !== undefined;
     await this.observe('world');
+  }
+
+  /** Does nothing while the node of the container, or that of the rows, is off. */
+  private async changeCompose(kind: string, holder: string, isReadOnly: boolean): Promise<void> {
+    const { off } = this.now;
+    const { node, place } = this.holder(holder).rows;
+    if (off.has(this.compose.node ?? '')) return;
+    if (kind === 'compose-down') await this.compose.remove();
+    else if (node && place && !off.has(node)) await this.compose.start({ node, place, isReadOnly });
+  }
+
+  private async night(): Promise<void> {
+    const members = nodesOf(this.rules.view).map(nameOf);
+    // The test knows the members only while the swarm has quorum.
+    if (members.length === 0) return;
+    const hasSucceeded = await this.world.backUp(members.filter((node) => !this.now.off.has(node)));
+    this.log(`-- the backup has ${hasSucceeded ? 'succeeded' : 'failed'}`);
+    await this.backups.afterBackup(hasSucceeded, [this.rules, this.guest]);
+  }
+
+  private async backUp(): Promise<void> {
+    const { status } = await this.run('backup', []);
+    await this.backups.afterBackup(status === 0, [this.rules, this.guest]);
+    await this.observe('command');
+  }
+
+  /** @param node to restore on. Default: the one with the rows */
+  private async restore(holder: Rules | Guest, node?: string): Promise<void> {
+    const { place } = holder.rows;
+    if (place === undefined) return;
+    const result = await this.run('restore', ['--volume', place, ...(node === undefined ? [] : ['--node', node])]);
+    this.backups.afterRestore(result, holder, node);
+    await this.observe('command');
+  }
+
+  private holder(name: string): Rules | Guest {
+    return name === 'guest' ? this.guest : this.rules;
   }
 
   private async pruneVolumes(how: string): Promise<void> {
@@ -171,21 +237,24 @@ class Player {
     this.log(`-- pruned: ${JSON.stringify(removed)}`);
     rules.rows.afterPrune(removed);
     this.guest.afterPrune(removed);
+    this.preview.afterPrune(removed);
     if (how === 'db-restarted') await this.changeWorld('scale-by-hand', ['db', String(replicas)]);
   }
 
-  private async command(kind: string, [subject = '', owner]: string[]): Promise<void> {
+  private async command(kind: string, [subject = '', detail]: string[]): Promise<void> {
     const { now, rules } = this;
     if (kind === 'up') await this.up([]);
     if (kind === 'up-refresh') await this.up(['--refresh']);
     if (kind.startsWith('pulumi-up')) await this.pulumiUp(kind.endsWith('refresh'));
-    if (kind === 'replace') await this.replace(subject, owner);
+    if (kind === 'replace') await this.replace(subject, detail);
     if (kind === 'up-only') await this.up(['--only', now.stack(subject).name]);
     if (kind === 'up-killed') await this.up([], { killAt: Number(subject) });
     if (kind === 'slow-upgrade') await this.slowUpgrade(subject);
     if (kind === 'rollback') rules.afterRollback(subject, await this.change(kind, [now.stack(subject).name, '--yes']));
     if (kind === 'restart')
       rules.afterOtherCommand(await this.change(kind, [serviceWithRole(rules.view, subject)?.Spec.Name ?? subject]));
+    if (kind === 'backup') await this.backUp();
+    if (kind === 'restore') await this.restore(this.holder(subject), detail);
     if (kind === 'drift') rules.afterDrift(await this.change(kind, []));
   }
 
@@ -242,13 +311,14 @@ class Player {
 
   private async status(): Promise<CommandResult> {
     const result = await this.run('status', []);
-    this.rules.afterStatus(result);
+    this.rules.afterStatus(result, this.backups.mayHaveFailed);
     return result;
   }
 
   /** Runs a command, and looks at what it has done. */
   private async change(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
     const result = await this.run(command, options, how);
+    this.compose.afterCommand(result);
     await this.endConversions(result);
     await this.observe('command');
     if (how?.ofGuest) this.rules.afterOtherCommand(result);
@@ -257,9 +327,12 @@ class Player {
   }
 
   private async run(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
-    const environment = how?.ofGuest ? GUEST : ENVIRONMENT;
-    const [args, begin] = [[command, ...(how?.isPlain ? ['--stack'] : []), environment, ...options], Date.now()];
-    if (how?.ofGuest) this.project.writeGuest(how.ofGuest);
+    const environment = how?.ofGuest?.name ?? ENVIRONMENT;
+    const [args, begin] = [
+      [...command.split(' '), ...(how?.isPlain ? ['--stack'] : []), environment, ...options],
+      Date.now(),
+    ];
+    if (how?.ofGuest) this.project.writeGuest(environment, how.ofGuest.stacks);
     else this.project.write(this.now.files);
     const result = await this.project.run(args, how);
     const end = result.wasKilled ? 'killed' : `exit status ${result.status}`;
@@ -279,23 +352,13 @@ class Player {
         .sort()
         .join(', ')}`,
     );
+    this.compose.see(seen, cause);
+    this.preview.see(seen, cause);
     this.guest.see(seen, cause);
-    this.rules.see(partOf('owner', seen), cause, this.guest.neededNode);
-    for (const { view, rows } of [this.rules, this.guest]) {
+    this.rules.see(partOf('owner', seen), cause, [this.guest.neededNode, this.preview.neededNode]);
+    for (const { view, rows } of [this.rules, this.guest, this.preview]) {
       const database = view.containers.find(({ data }) => data);
       if (database) await this.world.addRow(database, rows.add());
     }
   }
-}
-
-const COMMAND = String.raw`npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [\w-]+)`;
-
-/** Returns the command that a text gives for an empty start, as histories have no backups; or for a takeover; or else its first fix. */
-function fixIn(text: string): { words: string[]; startsEmpty: boolean } {
-  const [, empty] = new RegExp(`${FIX_TO_START_EMPTY}${ENVIRONMENT}\\S* ${COMMAND}`).exec(text) ?? [];
-  const [, first] = new RegExp(`fix: .*?${COMMAND}`).exec(text) ?? [];
-  const [, takeover] = new RegExp(`${TAKE_OVER}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
-  const command = empty ?? takeover ?? (text.includes('fix: run `up` with --refresh') ? 'up --refresh' : first);
-  if (command === undefined) throw new Violation(6, 'no command is printed as the fix');
-  return { words: command.split(' '), startsEmpty: empty !== undefined };
 }

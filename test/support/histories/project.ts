@@ -12,10 +12,10 @@ import { keeperVariables, SECRETS_PROVIDER } from '../pulumi/secrets-keeper';
 import { imageOf, IMAGES, mountsOf } from './database';
 import {
   type Files,
-  GUEST,
   GUEST_PORT,
   isBuilt,
   isJob,
+  PREVIEW,
   required,
   type Role,
   type Service,
@@ -50,8 +50,8 @@ export interface RunOptions {
   variables?: Record<string, string>;
   /** True to run `pulumi` instead of the package's command. */
   isPlain?: boolean;
-  /** The stacks of the guest, if the command is for its environment. Default: it is for the owner's. */
-  ofGuest?: Stack[];
+  /** The environment of the guest or the preview, if the command is for that. Default: it is for the owner's. */
+  ofGuest?: { name: string; stacks: Stack[] };
 }
 
 /** Installs the package once for any number of histories. @param tarball default: this working tree, packed */
@@ -65,6 +65,8 @@ export async function installForHistories(tarball?: string): Promise<Installatio
 
 export class Project {
   readonly folder = mkdtempSync(path.join(tmpdir(), 'history-'));
+  /** The section `backup`, if the environment has one. */
+  backup?: object;
 
   constructor(
     private readonly installation: Installation,
@@ -78,14 +80,23 @@ export class Project {
   }
 
   write(files: Files): void {
-    this.writeEnvironment(ENVIRONMENT, environmentOf(files, this.world), files);
+    this.writeEnvironment(ENVIRONMENT, { ...environmentOf(files, this.world), backup: this.backup }, files);
   }
 
-  writeGuest(stacks: Stack[]): void {
-    const { name } = parse(this.installation.read('Pulumi.yaml')) as { name: string };
+  /** The name of the Pulumi project. */
+  get name(): string {
+    return (parse(this.installation.read('Pulumi.yaml')) as { name: string }).name;
+  }
+
+  writeGuest(name: string, stacks: Stack[]): void {
     const { ssh } = this.world.settings.environment;
-    const settings = { target: `${name}/${ENVIRONMENT}`, ssh, stacks: stackSettingsOf(stacks, this.world) };
-    this.writeEnvironment(GUEST, settings, { stacks });
+    const settings = {
+      target: `${this.name}/${ENVIRONMENT}`,
+      temporary: name === PREVIEW || undefined,
+      ssh,
+      stacks: stackSettingsOf(stacks, this.world),
+    };
+    this.writeEnvironment(name, settings, { stacks });
   }
 
   private writeEnvironment(name: string, settings: object, files: Pick<Files, 'stacks' | 'hasParent'>): void {
@@ -196,7 +207,8 @@ function composeOf(stack: Stack, { settings }: World): object {
   const after = (role: string, condition: string): object => ({
     depends_on: { [required(nameOf(stack, role))]: { condition } },
   });
-  const mounts = stack.database ? mountsOf(stack.database) : [];
+  const mounts = stack.database ? mountsOf(stack.database, stack.id) : [];
+  const volume = stack.database?.isRenamed ? `${stack.volume}2` : stack.volume;
   const pulledImage = (role: Role, lacks: Service['lacks']): string => {
     const { name } = role === 'db' ? imageOf(required(stack.database)) : IMAGES.app;
     return `${REGISTRY}/${name}${lacks === 'tag' ? '-missing' : ''}`;
@@ -219,7 +231,7 @@ function composeOf(stack: Stack, { settings }: World): object {
   });
   return {
     services: Object.fromEntries(stack.services.map((service) => [service.name, entryOf(service)])),
-    ...(mounts[0]?.startsWith('data:') && { volumes: { data: { name: stack.volume } } }),
+    ...(mounts[0]?.startsWith('data:') && { volumes: { data: { name: volume } } }),
     ...(nameOf(stack, 'web') !== undefined && { secrets: { token: { file: 'token' } } }),
   };
 }

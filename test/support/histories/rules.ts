@@ -21,12 +21,12 @@ import { type CommandResult } from './project';
 import { Rows } from './rows';
 import { type Situation } from './steps';
 import { EarlyEnd, requireNone, Violation } from './violation';
-import { imageOfRole, type Observation, serviceWithRole, variableOf } from './world';
+import { imageOfRole, NOTHING_SEEN, type Observation, serviceWithRole, variableOf } from './world';
 
 export class Rules {
-  readonly rows = new Rows();
+  readonly rows = new Rows('owner');
   readonly scaled = new Map<string, number>();
-  view: View = { containers: [], answers: [], images: {}, scaled: this.scaled };
+  view: View = { ...NOTHING_SEEN, scaled: this.scaled };
   /** See {@link Attempt}. */
   hasDrift = false;
   private before = this.view;
@@ -73,7 +73,7 @@ export class Rules {
   }
 
   /** Takes the observation after a step, and checks rule 4. */
-  see(observation: Observation, cause: 'command' | 'world', guestDataNode?: string): void {
+  see(observation: Observation, cause: 'command' | 'world', guestDataNodes: View['guestDataNodes']): void {
     const excuse = this.excuseForEmptyStart(observation);
     if (excuse) {
       this.note(excuse);
@@ -83,7 +83,7 @@ export class Rules {
     this.rows.check(observation, cause);
     this.databaseName = serviceWithRole(observation, 'db')?.Spec.Name ?? this.databaseName;
     this.before = this.view;
-    this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node, guestDataNode };
+    this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node, guestDataNodes };
   }
 
   /** Checks rules 1, 3 and 5. */
@@ -150,11 +150,12 @@ export class Rules {
     );
   }
 
-  /** Checks rule 2. */
-  afterStatus({ status }: CommandResult): void {
+  /** Checks rule 2. @param mayBackupHaveFailed see {@link Backups.mayHaveFailed} */
+  afterStatus({ status, text }: CommandResult, mayBackupHaveFailed: boolean): void {
     const faults = this.faults();
+    const hasFailedBackup = mayBackupHaveFailed && text.includes('backup failed');
     if (status === 0) requireNone(2, 'status is healthy, but the environment is not as declared', faults);
-    else if (faults.length === 0 && !this.isUnfinished && !this.mayKeepOldRules && !this.rows.loss)
+    else if (faults.length === 0 && !this.isUnfinished && !this.mayKeepOldRules && !this.rows.loss && !hasFailedBackup)
       throw new Violation(2, 'status is unhealthy, but the environment is as declared');
   }
 
@@ -174,7 +175,7 @@ export class Rules {
     const database = containers.find(({ role }) => role === 'db');
     if (!database?.data || database.data.rows.length > 0 || this.databaseName === undefined) return undefined;
     const isPruned = this.rows.loss === 'pruned';
-    const hasNewPlace = leavesRows(this.now.stack('shop')) && database.data.volume !== this.rows.volume;
+    const hasNewPlace = leavesRows(this.now.stack('shop')) && database.data.place !== this.rows.place;
     if (isPruned && hasNewPlace) return 'data-details.md: a changed mount is only refused if the old place has files';
     const wasRemoved = this.view.swarm !== undefined && !serviceWithRole(this.view, 'db');
     const isSuccessor = database.service !== this.databaseName || this.isMoving;

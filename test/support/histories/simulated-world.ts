@@ -3,17 +3,22 @@ import { createHash, randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiService, type ApiSwarmFile } from '../../../core/docker/types';
+import { ComposeContainer } from '../simulation/data/compose-container';
+import { parseResult } from '../../../operations/backup/result';
 import { KeyFile } from '../simulation/environment';
 import { Lan } from '../simulation/lan';
+import { BackupProgram } from '../simulation/machines/backup-program';
 import { type SimulatedMachine } from '../simulation/machines/machine';
 import { passesFilter } from '../simulation/machines/port-filter';
 import { Simulation } from '../simulation/simulation';
 import { type Task } from '../simulation/docker/task';
 import { type Programs } from '../simulation/docker/workload';
-import { configOf, type Image, IMAGES, NODE_FOLDER, volumeAt } from './database';
-import { CLIENTS, isJob, isOfGuest, PORTS, required, type Role } from './files';
+import { configOf, type Image, IMAGES, NODE_FOLDERS, placeAt } from './database';
+import { CLIENTS, COMPOSE_CONTAINER, holderOf, isJob, PORTS, required, type Role } from './files';
+import { ENVIRONMENT } from './project';
 import {
   type Answer,
+  type ComposeMount,
   type Container,
   isAtRest,
   type Observation,
@@ -59,6 +64,9 @@ export class SimulatedWorld implements World {
   /** The version of the database from which conversions are slow, and the tasks that have begun one. */
   private slow?: { code: string; tasks: Map<Task, Container> };
   private readonly listeners: Server[] = [];
+  /** The product lists the volume of the certificates by itself. */
+  private readonly backups = new BackupProgram(ENVIRONMENT, this.simulation.machines, ['https_data']);
+  private compose?: { mount: ComposeMount; running: ComposeContainer };
   private isRegistryAway = false;
   private readonly clock = setInterval(() => {
     for (const swarm of this.simulation.swarms) swarm.settle();
@@ -87,6 +95,8 @@ export class SimulatedWorld implements World {
   async switchOn(nodes: readonly string[]): Promise<void> {
     for (const node of nodes) {
       if (!this.simulation.machines.some((machine) => nodeOf(machine) === node)) this.addMachine();
+      if (this.compose?.mount.node === node && this.machine(node).power === 'off')
+        this.compose.running.afterDockerStart();
       this.machine(node).setPower('on');
     }
     await this.lan.connect();
@@ -137,7 +147,8 @@ export class SimulatedWorld implements World {
     swarm.workload.update(ID, { ...Spec, Mode: { Replicated: { Replicas } } }, swarm.nextVersion());
   }
 
-  addRow({ node, id }: Container, row: string): void {
+  addRow({ node, id, data }: Container, row: string): void {
+    this.backups.noteWrite(this.machine(node), data?.place ?? '');
     appendRow(required(this.machine(node).tasks.find((task) => this.servers.get(task)?.id === id)), row);
   }
 
@@ -153,6 +164,41 @@ export class SimulatedWorld implements World {
       this.servers.set(task, container);
     }
     return converting.length > 0;
+  }
+
+  startCompose(mount: ComposeMount, row?: string): void {
+    const { node, place: Source, isReadOnly: ReadOnly } = mount;
+    const Type = Source.startsWith('/') ? 'bind' : 'volume';
+    const running = new ComposeContainer(this.machine(node), COMPOSE_CONTAINER, [
+      { Type, Source, Target: '/data', ReadOnly },
+    ]);
+    if (row !== undefined) running.container.write('/data/rows', row);
+    this.compose = { mount, running };
+  }
+
+  removeCompose(): void {
+    this.compose?.running.container.remove({ withVolumes: false });
+    this.compose = undefined;
+  }
+
+  runFixForCompose(node: string, command: string): void {
+    if (this.compose?.mount.node === node) this.compose.running.follow(`\`${command}\``);
+  }
+
+  /** Nothing connects to this address, as the machines have a stand-in for the backup program. */
+  openRepository(): object {
+    return { repository: 'rest:http://127.0.0.1/backups' };
+  }
+
+  backUp(nodes: readonly string[]): boolean {
+    const results = nodes.map((node) => parseResult(this.backups.run(this.machine(node))));
+    return results.every((result) => result?.succeeded);
+  }
+
+  savedRows(node: string, place: string): string[] | undefined {
+    const files = this.backups.lastSaved(this.machine(node), place);
+    const paths = files?.list().filter((path) => path.endsWith('/rows'));
+    return paths?.flatMap((path) => files?.read(path)?.split('\n') ?? []);
   }
 
   /** The moment is that after so many changes, before the run learns that the last one was made. */
@@ -178,6 +224,8 @@ export class SimulatedWorld implements World {
       containers,
       answers: this.running.flatMap((machine) => this.answersOf(machine, containers)),
       images: Object.fromEntries(this.running.map((machine) => [nodeOf(machine), [...machine.images]])),
+      volumes: Object.fromEntries(this.running.map((machine) => [nodeOf(machine), [...machine.volumes.keys()]])),
+      composeMounts: this.composeMounts,
     });
   }
 
@@ -192,11 +240,17 @@ export class SimulatedWorld implements World {
     return this.simulation.machines.filter(({ power }) => power === 'on');
   }
 
+  private get composeMounts(): ComposeMount[] {
+    if (this.compose?.running.state !== 'running') return [];
+    return this.compose.running.machine.power === 'on' ? [this.compose.mount] : [];
+  }
+
   /** `up` shows a URL on loopback only if it answers, so the published ports get a listener. No rule reads those URLs. */
   private addMachine(): void {
     const machine = required(this.simulation.addMachines(1)[0]);
     machine.assumesFiles = false;
-    machine.files.makeFolder(NODE_FOLDER);
+    machine.scripts.push(...this.backups.scripts);
+    for (const folder of NODE_FOLDERS) machine.files.makeFolder(folder);
     const host = this.lan.hostOf(machine.address);
     for (const port of PORTS) {
       const listener = createServer((_, response) => response.end());
@@ -255,7 +309,7 @@ export class SimulatedWorld implements World {
     const secret = textOf(machine.membership?.swarm.objects.secrets.get(Secrets[0]?.SecretID ?? ''));
     const place = { id: task.entry().ID, node: nodeOf(machine), service: service.Spec.Name };
     const container = { ...place, role, code, variable, secret };
-    if (role === 'db' && !isOfGuest(place.service) && this.slow && code !== this.slow.code) {
+    if (role === 'db' && holderOf(place.service) === 'owner' && this.slow && code !== this.slow.code) {
       this.slow.tasks.set(task, container);
       return { server: 'deaf' };
     }
@@ -268,7 +322,7 @@ export class SimulatedWorld implements World {
     if (['worker', 'cache', 'blog'].includes(role)) task.container?.write('/tmp/scratch', id);
     if (role !== 'db') return;
     const isConverted = [...(this.slow?.tasks.keys() ?? [])].some((other) => other !== task);
-    if (isConverted && !isOfGuest(task.service.Spec.Name)) appendRow(task, 'half-converted');
+    if (isConverted && holderOf(task.service.Spec.Name) === 'owner') appendRow(task, 'half-converted');
     const fileOf = (one: Task): string => `${dataFolderOf(one)}/writer`;
     task.container?.write(fileOf(task), id);
     if (tasks.some((other) => other !== task && other.container?.read(fileOf(other)) === id))
@@ -279,8 +333,8 @@ export class SimulatedWorld implements World {
     const server = this.servers.get(task);
     if (server?.role !== 'db') return server;
     const [folder, rows] = [dataFolderOf(task), rowsOf(task)];
-    const volume = volumeAt(folder, required(task.container).entry().Mounts);
-    return { ...server, data: { folder, volume, rows, hadTwoWriters: rows.includes('two-writers') } };
+    const place = placeAt(folder, required(task.container).entry().Mounts);
+    return { ...server, data: { folder, place, rows, hadTwoWriters: rows.includes('two-writers') } };
   }
 
   private answersOf(machine: SimulatedMachine, containers: readonly Container[]): Answer[] {

@@ -12,12 +12,12 @@ import {
   newService,
   newStack,
   type Node,
+  PREVIEW_STACKS,
   required,
   type Role,
   type Service,
   servicesOf,
   type Stack,
-  VOLUME,
   WEB_PORTS,
 } from './files';
 
@@ -47,6 +47,13 @@ export class Situation {
   hasReleased = false;
   /** True from the guest's first `up` until its `down`. */
   hasGuest = false;
+  hasHadGuest = false;
+  /** From the preview's first `up` until its removal: whose volume has the same name as its own. */
+  preview?: string;
+  hasHadPreview = false;
+  /** True if a container of docker compose may run. */
+  hasCompose = false;
+  hasBackup = false;
   /** Number of the machines that the files have ever had. */
   machines: number;
   private edits = 0;
@@ -126,6 +133,8 @@ const freePort = ({ files }: Situation): number =>
 
 const OPTIONAL: Role[] = ['worker', 'cache', 'report'];
 
+/** The guest's volume outlasts its `down`. */
+const holders = ({ hasHadGuest }: Situation): string[] => (hasHadGuest ? ['owner', 'guest'] : ['owner']);
 const hasMount = ({ database }: Situation): boolean => database.layout !== 'unmounted';
 const hasSite = ({ files }: Situation): boolean => files.hasSite ?? true;
 const hasNoEdits = ({ sinceUp }: Situation): boolean => !sinceUp.some((kind) => kind in EDITS);
@@ -151,7 +160,6 @@ function hasMistake(now: Situation): boolean {
 function correct(now: Situation): void {
   const shop = now.stack('shop');
   if (!shop.source.startsWith('good')) shop.source = now.fresh('good');
-  shop.volume = VOLUME;
   shop.database = { layout: now.database.layout };
   if (!hasMount(now)) [shop.name, now.service('db').name] = ['shop', 'db'];
   for (const service of servicesOf(now.files)) {
@@ -184,7 +192,7 @@ const EDITS: Record<string, Omit<Kind, 'group'>> = {
   'rename-volume': {
     weight: 0.5,
     choices: (now) => when(hasMount(now)),
-    apply: (now) => (now.stack('shop').volume = otherName(VOLUME)),
+    apply: ({ database }) => (database.isRenamed = true),
   },
   'change-mount': {
     isDull: hasMistake,
@@ -356,6 +364,22 @@ const WORLD: typeof EDITS = {
   'prune-volumes': { weight: 2, choices: () => ['', 'db-stopped', 'db-restarted'] },
   'remove-by-hand': { weight: 2, choices: (now) => roles(now, ({ role }) => role !== 'migrate') },
   'scale-by-hand': { weight: 2, choices: (now) => [...pairs(stateless(now), [0, 1, 4]), 'db 0'] },
+  // A container of docker compose mounts the volume or folder of a database, on the node with its rows.
+  'compose-up': {
+    weight: 10,
+    isDull: (now, _holder, mode) => now.hasCompose || mode === 'read-only',
+    choices: (now) => pairs(holders(now), ['writable', 'read-only']),
+    apply: (now) => (now.hasCompose = true),
+  },
+  'compose-down': {
+    weight: 4,
+    isDull: isUntried(/^compose/),
+    isRepair: true,
+    choices: (now) => when(now.hasCompose),
+    apply: (now) => (now.hasCompose = false),
+  },
+  // The timers of the nodes start a backup. Unlike the command, they have only the notes that earlier runs have left.
+  night: { weight: 12, apply: (now) => (now.hasBackup = true) },
 };
 
 /** The command and plain Pulumi are drawn equally often. */
@@ -397,6 +421,13 @@ const COMMANDS: typeof EDITS = {
   restart: { weight: 1.5, choices: servers },
   status: { weight: 0.5 },
   drift: { weight: 1 },
+  backup: { weight: 2, apply: (now) => (now.hasBackup = true) },
+  // With a node, the database moves there.
+  restore: {
+    weight: 12,
+    choices: (now) => (now.hasBackup ? [...holders(now), ...pairs(['owner'], running(now))] : []),
+    isDull: (now, _holder, node = '') => node !== '' && now.files.nodes.length === 1,
+  },
 };
 
 /** Each run brings a new version of its source. The first one after `guest-down` is its return. */
@@ -404,7 +435,13 @@ const GUEST_UP: Omit<Kind, 'group'> = {
   weight: 4,
   choices: () => ['', 'crashing', 'unbuildable'],
   isDull: (now, mistake = '') => mistake !== '' && !now.hasGuest,
-  apply: (now) => (now.hasGuest = true),
+  apply: (now) => (now.hasGuest = now.hasHadGuest = true),
+};
+
+const PREVIEW_REMOVAL: Omit<Kind, 'group'> = {
+  weight: 8,
+  choices: ({ preview }) => when(preview !== undefined),
+  apply: (now) => delete now.preview,
 };
 
 const GUEST_COMMANDS: typeof EDITS = {
@@ -414,6 +451,16 @@ const GUEST_COMMANDS: typeof EDITS = {
   // Declares a stack of the owner as well.
   'guest-claim': { weight: 1 },
   'guest-down': { weight: 2, choices: (now) => when(now.hasGuest), apply: (now) => (now.hasGuest = false) },
+  // The arguments are a key of PREVIEW_STACKS, and the moment at which the run is killed.
+  'preview-up': {
+    weight: 16,
+    choices: ({ preview }) => pairs(preview ? [preview] : Object.keys(PREVIEW_STACKS), ['', 2, 4]),
+    isDull: (now, whose, moment = '') => moment !== '' || (whose === 'guest' && now.hasGuest),
+    apply: (now, whose) => ([now.preview, now.hasHadPreview] = [whose, true]),
+  },
+  'preview-down': PREVIEW_REMOVAL,
+  // The owner runs `guests remove`.
+  'preview-remove': { ...PREVIEW_REMOVAL, weight: 3 },
 };
 
 const inGroup = (group: Kind['group'], kinds: typeof EDITS): [string, Kind][] =>

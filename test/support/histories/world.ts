@@ -17,8 +17,8 @@ export interface Container extends Identity {
   id: string;
   node: string;
   service: string;
-  /** Only a database has these: the rows that its process sees in its folder, and the volume with that folder. */
-  data?: { folder: string; volume?: string; rows: string[]; hadTwoWriters: boolean };
+  /** Only a database has these: the rows that its process sees in its folder, and the volume or node's folder that has it. */
+  data?: { folder: string; place?: string; rows: string[]; hadTwoWriters: boolean };
 }
 
 /** A request that was answered. Port 443 is the site. */
@@ -27,6 +27,14 @@ export interface Answer {
   node: string;
   port: number;
   role: Role;
+}
+
+/** What a container of docker compose mounts. */
+export interface ComposeMount {
+  node: string;
+  /** The name of a volume, or the path of a folder. */
+  place: string;
+  isReadOnly: boolean;
 }
 
 export interface SwarmLists {
@@ -42,7 +50,13 @@ export interface Observation {
   answers: Answer[];
   /** The names of the images on each machine that runs. */
   images: Record<string, string[]>;
+  /** The names of the volumes on each machine that runs. */
+  volumes: Record<string, string[]>;
+  /** Of the containers of docker compose that run. */
+  composeMounts: ComposeMount[];
 }
+
+export const NOTHING_SEEN: Observation = { containers: [], answers: [], images: {}, volumes: {}, composeMounts: [] };
 
 export const REGISTRY = 'registry.lab:5000';
 export const SITE_PORT = 443;
@@ -74,6 +88,17 @@ export interface World {
   slowDownConversions(database: Container): Done;
   /** @returns true if a conversion had begun */
   endConversions(database: Container): Promise<boolean> | boolean;
+  /** Starts a container with `restart: always`, as docker compose does. @param row is added to the file `rows` of its mount */
+  startCompose(mount: ComposeMount, row?: string): Done;
+  removeCompose(node: string): Done;
+  /** Runs the command for that container which the product has printed. */
+  runFixForCompose(node: string, command: string): Done;
+  /** Sets up a repository that outlasts all nodes. @returns the keys of `backup` that lead there */
+  openRepository(): Promise<object> | object;
+  /** Makes a backup on these machines, as their timers do. @returns true if all have succeeded */
+  backUp(nodes: readonly string[]): Promise<boolean> | boolean;
+  /** Returns the rows in a machine's last backup of a volume or folder; undefined if it has made none. */
+  savedRows(node: string, place: string): Promise<string[] | undefined> | string[] | undefined;
   /** Calls `act` during the run that begins now, the later the greater `moment` is. @returns a function that cancels that */
   atMoment(moment: number, act: () => void): () => void;
   /** Waits until the swarm has come to rest, and looks at it. */

@@ -9,6 +9,7 @@ import { DOCKER_ROOT, Volumes } from '../data/volumes';
 import { type Member } from '../docker/member';
 import { LEADERLESS, type SimulatedSwarm } from '../docker/swarm';
 import { type Task } from '../docker/task';
+import { type Script } from './shell';
 
 export { volumeNamed } from '../data/volumes';
 
@@ -56,6 +57,8 @@ export class SimulatedMachine {
   areBackupsEnded = false;
   /** What it finds in the repository of the backups. */
   snapshots: Snapshot[] = [];
+  /** Scripts that only this machine knows, or that it runs in another way than those of shell.ts. */
+  readonly scripts: Script[] = [];
   /** Parts of the host that scripts have set up, in order. */
   readonly partsSetUp: string[] = [];
   /** Index of the last committed entry in a manager's Raft log. */

@@ -157,7 +157,7 @@ export class MachineSshServer {
   /** @returns the exit status @throws Refusal if an injected fault makes the command fail */
   private async simulate(channel: ServerChannel, command: string, input: Buffer): Promise<number> {
     const stdin = input.toString();
-    const script = scriptOf(command, stdin);
+    const script = this.machine.scripts.find(({ matches }) => matches(command, stdin)) ?? scriptOf(command, stdin);
     if (!script) {
       channel.stderr.write(`a simulated machine does not know this command: ${command.slice(0, 200)}\n`);
       return 127;
