@@ -18,7 +18,7 @@ import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
 import { pullImage } from '../images/supply';
 import { stopForUpdate } from '../services/stop-for-update';
-import { finishCopy, startCopy } from './copy';
+import { finishCopy, type Folder, startCopy } from './copy';
 import { inspectPaths, runOnFiles } from './files';
 import { type DataAccess, type NodeReader } from './reader';
 import { pin } from './temporary-pins';
@@ -37,13 +37,17 @@ export async function secureService(
   context: StepContext,
 ): Promise<void> {
   const { Spec } = service;
+  const copies: ReplicaCopy[] = [];
+  for (const carry of carries.filter(({ node, home }) => node !== home))
+    copies.push(await startReplicaCopy(Spec, carry, reader, context));
   await stopForUpdate(onManager, service, context, { purpose: 'to move its files out of an unnamed volume' });
-  for (const carry of carries) {
-    const move = carry.home === carry.node ? moveIntoPlace : copyToHome;
-    await move(Spec, carry, reader, context).catch((error: unknown) => {
-      context.warn(`${Spec.Name} stays stopped, with all its files, until you run this again`);
-      throw error;
-    });
+  try {
+    for (const carry of carries.filter(({ node, home }) => node === home))
+      await moveIntoPlace(Spec, carry, await reader.connect(carry.node), context);
+    for (const copy of copies) await finishReplicaCopy(Spec, copy, context);
+  } catch (error) {
+    context.warn(`${Spec.Name} stays stopped, with all its files, until you run this again`);
+    throw error;
   }
   const securing = planSecuring(service, carries, inventory);
   const added = new Map(carries.map(({ mount }) => [mount.Target, mountOfReplica(mount)]));
@@ -63,10 +67,14 @@ export async function secureService(
 }
 
 /** Moves the files from the rescue volume to the carry's place, unless that volume is the place itself. */
-async function moveIntoPlace(spec: ServiceSpec, carry: Carry, reader: NodeReader, context: StepContext): Promise<void> {
+async function moveIntoPlace(
+  spec: ServiceSpec,
+  carry: Carry,
+  machine: ConnectedMachine,
+  context: StepContext,
+): Promise<void> {
   const { signal } = context;
-  const { node, mount, place } = carry;
-  const machine = await reader.connect(node);
+  const { mount, place } = carry;
   const { Name, Mountpoint } = await createVolume(machine, rescueMount(spec, carry), signal);
   if (place.source !== Name) {
     const isEmpty =
@@ -85,25 +93,56 @@ async function moveIntoPlace(spec: ServiceSpec, carry: Carry, reader: NodeReader
   context.info(`moved the files of ${spec.Name} at ${mount.Target} to ${placeText(place)} on ${machine.name}`);
 }
 
-/** Copies a replica's rescue volume to the node of the other replicas. The original stays, as after a move. */
-async function copyToHome(spec: ServiceSpec, carry: Carry, reader: NodeReader, context: StepContext): Promise<void> {
+/** The unfinished copy of a replica's rescue volume on the node of the other replicas. */
+interface ReplicaCopy {
+  mount: ApiMount;
+  receiver: ConnectedMachine;
+  /** The receiver's folder with the copy and its lists of files. */
+  stage: string;
+  from: Folder;
+  to: Folder;
+}
+
+/** Copies a replica's files while it runs, so that a large volume or a full disk doesn't keep the service stopped. */
+async function startReplicaCopy(
+  spec: ServiceSpec,
+  carry: Carry,
+  reader: NodeReader,
+  context: StepContext,
+): Promise<ReplicaCopy> {
   const { signal } = context;
   const [sender, receiver] = await Promise.all([reader.connect(carry.node), reader.connect(carry.home)]);
   const mount = rescueMount(spec, carry);
-  const from = { ssh: sender.ssh, path: (await createVolume(sender, mount, signal)).Mountpoint };
+  const { Name, Mountpoint } = await createVolume(sender, mount, signal);
   // Beside the volumes, so that putting the complete copy in place is a rename.
-  const to = {
-    ssh: receiver.ssh,
-    path: `${(await receiver.api.info({ signal })).DockerRootDir}/carrying-${spec.Name}`,
-  };
-  await runOnFiles(to.ssh, 'prepare', [to.path], signal);
-  await startCopy(from, to, context);
+  const stage = `${(await receiver.api.info({ signal })).DockerRootDir}/moving-${Name}`;
+  const from = { ssh: sender.ssh, path: Mountpoint };
+  const to = { ssh: receiver.ssh, path: `${stage}/files` };
+  await runOnFiles(receiver.ssh, 'prepare', [stage], signal);
+  await startCopy(from, to, context).catch(async (error: unknown) => {
+    // Frees the disk. If that fails too, the next run empties the folder.
+    await runOnFiles(receiver.ssh, 'discard', [stage], signal).catch(() => undefined);
+    throw error;
+  });
+  return { mount, receiver, stage, from, to };
+}
+
+/** Completes the copy once the replica has stopped. The original stays, as after a move. */
+async function finishReplicaCopy(
+  spec: ServiceSpec,
+  { mount, receiver, stage, from, to }: ReplicaCopy,
+  context: StepContext,
+): Promise<void> {
+  const { signal } = context;
   await finishCopy(from, to, context);
-  const { Mountpoint } = await createVolume(receiver, mount, signal);
-  const kept = await runOnFiles(to.ssh, 'place', [to.path, Mountpoint], signal);
-  const place = `${placeText(carry.place)} on ${receiver.name}`;
-  if (kept) context.info(`the previous content of ${place} is kept in ${kept}`);
-  context.info(`copied the files of ${spec.Name} at ${mount.Target} to ${place}; the old copy stays on ${sender.name}`);
+  const { Name, Mountpoint } = await createVolume(receiver, mount, signal);
+  const kept = await runOnFiles(receiver.ssh, 'place', [to.path, Mountpoint], signal);
+  await runOnFiles(receiver.ssh, 'discard', [stage], signal);
+  const volume = `the volume ${Name} on ${receiver.name}`;
+  if (kept) context.info(`the previous content of ${volume} is kept in ${kept}`);
+  context.info(
+    `copied the files of ${spec.Name} at ${mount.Target} to ${volume}; the old copy stays on ${from.ssh.machine}`,
+  );
 }
 
 /** Returns the node's folder for a place, without its subfolder. Creates the volume if it is missing. */

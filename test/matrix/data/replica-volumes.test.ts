@@ -4,7 +4,7 @@
  * @steps
  */
 import { LabMachines } from '../../support/existing';
-import { PLAIN_UP, PostgresProject } from '../../support/labs/postgres-project';
+import { PLAIN_UP, PostgresProject, UP } from '../../support/labs/postgres-project';
 import { labImage } from '../../support/labs/stack-trial';
 
 const DOCKERFILE = `FROM ${labImage('httpd:1')}
@@ -18,10 +18,10 @@ CMD ["sleep", "999999"]
 const machines = LabMachines.withDocker('replicavolumes', '10.218.0', '22', 1024);
 const project = new PostgresProject(machines);
 
-async function release(replicas: number, number: number): Promise<void> {
+async function release(replicas: number, number: number, line = PLAIN_UP): Promise<void> {
   const environment = { SLOT: '{{.Task.Slot}}', RELEASE: String(number) };
   project.setStack('shop', { web: { build: 'web', environment, deploy: { replicas } } });
-  await project.succeed(PLAIN_UP);
+  await project.succeed(line);
 }
 
 /** Runs a command in each replica. @returns the sorted lines */
@@ -38,7 +38,7 @@ beforeAll(async () => {
   project.write('web/Dockerfile', DOCKERFILE);
   // With `source`, the replicas have unnamed volumes, as those of version 0.6.0 have.
   project.set(['stacks', 'shop', 'mounts'], { 'web:/app/logs': 'source' });
-  await release(2, 1);
+  await release(2, 1, UP);
   await inReplicas('echo "of $SLOT" >/app/logs/audit');
 });
 

@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { pinOf } from '../../../../core/swarm/data/volumes/marks';
 import { startsNoTasks } from '../../../../core/swarm/services/stop-for-update';
-import { finishCopy } from '../../../../operations/data/copy';
+import { finishCopy, startCopy } from '../../../../operations/data/copy';
 import type * as copy from '../../../../operations/data/copy';
 import type * as dataFiles from '../../../../operations/data/files';
 import { secureAndStop } from '../../../../operations/data/guard';
@@ -30,6 +30,7 @@ let data: DataScene;
 beforeEach(async () => {
   data = await DataScene.start();
   data.inputs = { startFirst: true };
+  jest.mocked(startCopy).mockResolvedValue();
   jest.mocked(finishCopy).mockImplementation((from, to) => {
     const text = data.machine(from.ssh.machine).files.read(`${from.path}/table`);
     if (text !== undefined) data.machine(to.ssh.machine).files.write(`${to.path}/table`, text);
@@ -253,6 +254,16 @@ describe('three replicas on two nodes, which an earlier version has started with
     write(...ALL);
     await data.release();
     expect([files(), new Set(data.app.runsOn()).size]).toEqual([ALL, 1]);
+  });
+
+  it('keep running if their files can’t be copied, and get them by the next run', async () => {
+    const tasks = data.app.tasks();
+    jest.mocked(startCopy).mockRejectedValueOnce(new Error('disk full'));
+    await expect(data.release()).rejects.toThrow('disk full');
+    expect([data.app.tasks(), files()]).toEqual([tasks, ALL]);
+    await data.up();
+    await reboot();
+    expect([files(), await data.status()]).toEqual([ALL, '']);
   });
 
   it('are not replaced while one of their nodes does not answer', async () => {
