@@ -118,7 +118,7 @@ export function describeObstacles(
   if (obstacles.length === 0) return [];
   const specs = services.map(({ Spec }) => Spec);
   const facts = new Set<string>();
-  const stops = new Set<string>();
+  const names = new Set<string>();
   const restores = new Map<string, string>();
   // The earliest start comes last, so that its time chooses the backup of a volume that several services have.
   const latestFirst = obstacles.toSorted(
@@ -132,19 +132,24 @@ export function describeObstacles(
       ? `it is unknown whether ${files} has changed (${doubt})`
       : `${files} has changed since the new image started`;
     facts.add(`${Name} keeps its new image, as the old one may no longer read its data: ${finding}`);
-    stops.add(`${Name}=0`);
+    names.add(Name);
     const before = since ? ['--before', since.toISOString().replace(/\.\d+/, '')] : [];
     const restore = commandLine('restore', environment, '--volume', place.source, ...before);
     restores.set(place.source, place.kind === 'volume' && !isTemplate(place) ? restore : `restore ${files}`);
   }
-  const rollback = commandLine('rollback', environment, stack);
-  // A restore starts the service again, and the new image would convert the restored files too.
-  const steps = [`on a manager: docker service scale ${[...stops].join(' ')}`, ...restores.values(), rollback];
+  const up = commandLine('up', environment);
+  // A restore starts a service with replicas again, and the new image would convert the restored files too.
+  const steps = [
+    `take the change back, set deploy.replicas to 0 for ${[...names].join(', ')}, and run: ${up}`,
+    ...restores.values(),
+    `take the 0 back, and run: ${up}`,
+  ];
   return [
     ...facts,
-    `to go on, correct the cause, and run: ${commandLine('up', environment)}`,
-    `to go back with the files of a backup: ${steps.join(', then: ')}`,
-    `to go back with the files as they are, if the old image can read them: ${rollback}`,
+    `to go on, correct the cause, and run: ${up}`,
+    'to go back with the files of a backup:',
+    ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+    `to go back with the files as they are, if the old image can read them: ${commandLine('rollback', environment, stack)}`,
   ];
 }
 

@@ -8,6 +8,7 @@ services:
     volumes: ['data:/data']
     ports: ['8080:8080']
     deploy:
+      replicas: ${REPLICAS:-1}
       update_config: { failure_action: rollback }
 volumes:
   data: {}

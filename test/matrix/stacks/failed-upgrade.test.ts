@@ -54,14 +54,17 @@ it('a new image that exits in its conversion stays, and the printed way back wor
     /cloud_app keeps its new image.*the volume cloud_data on node1 has changed since the new image started/,
   );
   expect(await machines.run(1, 'docker service logs cloud_app 2>&1 | grep -c "newer data" || true')).toEqual(['0']);
-  await machines.run(1, printed(text, /docker service scale [^,]+/));
-  await environment.command('restore', ...printed(text, /--volume \S+ --before [^,]+/).split(' '));
-  await environment.command('rollback', 'cloud', '--yes');
+  environment.configure(configuration({ VERSION: '1', REPLICAS: '0' }));
+  succeed(await environment.up());
+  await environment.command('restore', ...printed(text, /--volume \S+ --before \S+/).split(' '));
+  environment.configure(configuration({ VERSION: '1' }));
+  succeed(await environment.up());
   expect(await page()).toEqual(['1']);
 });
 
 it('the corrected upgrade goes on where it has stayed', async () => {
   expect(await upgrade({ MODE: 'halfway' })).toContain('cloud_app keeps its new image');
-  await upgrade({});
+  environment.configure(configuration({ VERSION: '2' }));
+  succeed(await environment.up());
   expect(await page()).toEqual(['2']);
 });

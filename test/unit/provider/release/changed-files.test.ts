@@ -86,7 +86,7 @@ it('names the ways on', async () => {
   writers.start.push('cloud:2');
   workload.crashes.set('cloud:2', 1000);
   expect(await outcomeOf(data.up({ image: 'cloud:2' }))).toMatch(
-    /run: \S+ up test; .*scale app_db=0, then: \S+ restore test --volume app_data --before \S+Z, then: \S+ rollback test app/,
+    /run: \S+ up test; .*replicas to 0 for app_db, .* restore test --volume app_data --before \S+Z; .* rollback test app/,
   );
 });
 
