@@ -6,8 +6,7 @@
  * 3. The caller makes its change.
  * 4. `record` writes the stack's new record of data.
  *
- * In step 2, files that no new task gets are saved in a named volume. That is a "rescue" (./unnamed.ts). It is undone
- * if the task keeps running after all.
+ * In step 2, files that no new task gets are set aside (./unnamed.ts).
  */
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { changeRefusal, messageOf } from '../../core/errors';
@@ -23,7 +22,7 @@ import { type InheritedVolume, inheritedVolumes } from '../../core/swarm/data/un
 import { volumeMounts } from '../../core/swarm/data/volumes/local';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import { keptOwners, withKeptOwners } from '../../core/swarm/data/volumes/owners';
-import { isReady, nameOf } from '../../core/swarm/nodes';
+import { isReady } from '../../core/swarm/nodes';
 import { type Start } from '../../core/swarm/releases/starts';
 import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -43,7 +42,7 @@ import { giveVolumesToUser } from './owners';
 import { type DataAccess, NodeReader } from './reader';
 import { ownRecord, recordData } from './record';
 import { createSubfolders, secureService } from './secure';
-import { type Rescue, rescueUnnamed, undoRescue } from './unnamed';
+import { rescueUnnamed } from './unnamed';
 
 /** Tells the user the notices of a ruling. @throws StepError (`refused`) if it refuses */
 export function enforce({ refusal, notices }: Ruling, context: Pick<StepContext, 'info' | 'warn'>): void {
@@ -70,7 +69,6 @@ export class DataGuard implements StackData {
   readonly hiddenFiles: InheritedVolume[] = [];
   /** Set by {@link findOtherUsers}. */
   otherUsers?: Cause;
-  private readonly rescues: Rescue[] = [];
   /** The guards of other stacks whose services this change removes. */
   private readonly predecessors: DataGuard[] = [];
   /** Names of the volumes whose owner was set to the user that their service runs as (./owners.ts). */
@@ -204,22 +202,8 @@ export class DataGuard implements StackData {
    * @returns the stack with its new record; undefined if that couldn't be written, and for a stack without data
    */
   async record(): Promise<Inventory | undefined> {
-    await this.undoRescues();
     this.recorded = await this.writeRecord();
     return this.recorded;
-  }
-
-  /** Moves rescued files back to the tasks that are still running, as after a failed change. */
-  async undoRescues(): Promise<void> {
-    const { access, context } = this;
-    for (const guard of this.predecessors) await guard.undoRescues();
-    for (const rescue of this.rescues.splice(0)) {
-      try {
-        await undoRescue(rescue, await readSwarm(access.onManager, context), access.reader, context);
-      } catch (error) {
-        context.warn(`${rescue.from.service} may still write to the volume ${rescue.to.Name}: ${messageOf(error)}`);
-      }
-    }
   }
 
   /** Records where the data is now. A failure is only a warning, as the old record still guards the data. */
@@ -246,18 +230,7 @@ export class DataGuard implements StackData {
     const onlyNodeId = ending.carries.length > 0 ? undefined : change.nodeId;
     const losesTasks = ({ ID }: ApiNode): boolean => onlyNodeId === undefined || ID === onlyNodeId;
     const nodes = inventory.nodes.filter((node) => inventory.disks.has(node.ID) && losesTasks(node));
-    const rescues = await Promise.all(
-      nodes.map((node) => rescueUnnamed(ending, node, inventory, access.reader, context)),
-    );
-    for (const rescue of rescues.flat()) {
-      const { node, from, to } = rescue;
-      this.rescues.push(rescue);
-      // Warns only for a removed service. A service that stays gets its warning, with the fix, in the health report.
-      const severity = change.specs.some(({ Name }) => Name === from.service) ? 'info' : 'warn';
-      context[severity](
-        `no new task of ${from.service} gets its files at ${from.path}; they are saved in the volume ${to.Name} on ${nameOf(node)}`,
-      );
-    }
+    await Promise.all(nodes.map((node) => rescueUnnamed(ending, node, inventory, access.reader, context)));
   }
 
   /**
@@ -389,12 +362,6 @@ export async function guardNode<Result>(
 ): Promise<Result> {
   const isOnNode: Selection = (service, snapshot) =>
     nodesWithDataOf(service, snapshot).some((node) => node.ID === nodeId && isReady(node));
-  const guards = await checkServices(isOnNode, access, context, attempted, nodeId);
-  try {
-    await secureAll(guards, attempted);
-    return await work();
-  } catch (error) {
-    for (const guard of guards) await guard.undoRescues();
-    throw error;
-  }
+  await secureAll(await checkServices(isOnNode, access, context, attempted, nodeId), attempted);
+  return work();
 }

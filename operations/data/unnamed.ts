@@ -18,7 +18,6 @@ import { type Inventory, rescuePlace, unnamedOf, workloadOf } from '../../core/s
 import { contentOf, copiesOf, mayHaveFiles } from '../../core/swarm/data/places';
 import { ANCHOR_LABEL, isUnnamed, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
 import { nameOf } from '../../core/swarm/nodes';
-import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type ConnectedMachine } from '../access/access';
 import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
@@ -48,15 +47,6 @@ export async function anchorUnnamed({ record, nodes, disks }: Inventory, reader:
   }
 }
 
-/** Files that were taken from under a running task, and that no new task gets. */
-export interface Rescue {
-  node: ApiNode;
-  from: UnnamedVolume;
-  to: ApiVolume;
-  /** The folder with the files that `to` had before; empty if it had none. */
-  kept: string;
-}
-
 /**
  * Rescues the files that a service has written to unnamed volumes on a node. The files of each carry move into a named
  * volume. The files of all other tasks are kept in folders beside the named volume. Running tasks go on writing to the
@@ -68,7 +58,7 @@ export async function rescueUnnamed(
   inventory: Inventory,
   reader: NodeReader,
   context: StepContext,
-): Promise<Rescue[]> {
+): Promise<void> {
   const { Spec } = service;
   const { signal } = context;
   const disk = inventory.disks.get(node.ID);
@@ -97,34 +87,11 @@ export async function rescueUnnamed(
     const to = await createVolume(machine, rescueMount(Spec, carry), signal);
     tell(mount.Target, await runOnFiles(machine.ssh, 'take', [current.Mountpoint, to.Mountpoint, ''], signal));
   }
-  return [];
 }
 
 /** Returns a mount of the named volume to which the files of a carry move first. */
 export function rescueMount(spec: ServiceSpec, { mount: { Target }, place }: Carry): ApiMount {
   return { ...ownMount(spec, Target), Source: rescuePlace(spec, Target, place.replica).source };
-}
-
-/**
- * Takes a rescue back if its task goes on, as after a failed release. The task would otherwise write to a volume that no
- * container has, and that a prune deletes.
- */
-export async function undoRescue(
-  { node, from, to, kept }: Rescue,
-  { tasks }: SwarmSnapshot,
-  reader: NodeReader,
-  context: StepContext,
-): Promise<void> {
-  const { signal } = context;
-  const task = tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === from.container.Id);
-  if (task?.DesiredState !== 'running' || task.Status.State !== 'running') return;
-  const machine = await reader.connect(node);
-  await runOnFiles(machine.ssh, 'take', [to.Mountpoint, from.folder, ''], signal);
-  if (kept) {
-    await runOnFiles(machine.ssh, 'take', [kept, to.Mountpoint, ''], signal);
-    await runOnFiles(machine.ssh, 'discard', [kept], signal);
-  } else await removeEmptied(machine, to.Name, signal);
-  context.info(`${from.service} keeps its task on ${machine.name}, so its files at ${from.path} were moved back`);
 }
 
 /** Removes a volume whose files have moved on, unless older files are kept beside it. */

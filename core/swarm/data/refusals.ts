@@ -1,6 +1,6 @@
 /** Decides whether a change may go on, given what it means for the data of its services. */
 import { type Agreements } from '../../agreements';
-import { type FailureParts, type Step, withFix } from '../../errors';
+import { type FailureParts, type Step } from '../../errors';
 import { nearest } from '../../text/suggest';
 import { type Cause, joinCauses } from '../cause';
 import { isReady, isStaleJoin } from '../nodes';
@@ -71,15 +71,10 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
       missingVolume: kind === 'volume' && !isLeftBehind ? source : undefined,
     };
   };
-  // A volume that is mounted at another path keeps its files.
-  const warnings = plan.losses
-    .filter(({ reason }) => reason === 'target')
-    .map(describe)
-    .map(({ cause, fix }): Notice => ({ level: 'warn', text: withFix(cause, fix) }));
-  if (!attempted) return { notices: warnings };
+  if (!attempted) return { notices: [] };
   if (otherUsers) return { refusal: { ...attempted, ...otherUsers }, notices: [] };
   if (pullFailure) return { refusal: { ...attempted, ...pullFailure }, notices: [] };
-  const losses = plan.losses.filter(({ reason }) => reason !== 'target');
+  const { losses } = plan;
   const ruling = ruleOnLosses(losses.map(describe), attempted, agreements);
   if (ruling.refusal) return ruling;
   const emptied = losses
@@ -88,7 +83,7 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
       level: 'info',
       text: `the volume ${entry.source} is new: ${entry.service} starts without its earlier files`,
     }));
-  return { notices: [...ruling.notices, ...warnings, ...emptied] };
+  return { notices: [...ruling.notices, ...emptied] };
 }
 
 /** Refuses the losses to which the user hasn't agreed. */
