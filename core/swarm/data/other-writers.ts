@@ -17,7 +17,7 @@ import { areNested, isOfSystem, isWithin } from './paths';
 import { boundFolder, copiesOf, type Disk, type Disks, type Place, shareOf } from './places';
 import type { DataRecord } from './record';
 import { isUp, SERVICE_LABEL } from './unnamed';
-import { mountsIn } from './volumes/local';
+import { mountsOfReplicas } from './volumes/replicas';
 
 /** A running container that writes to files of a starting service. */
 export interface Writer {
@@ -33,7 +33,7 @@ export interface Writer {
 
 /** Lists the volumes and folders that a service writes to, without those in memory and those of the node's system. */
 export function writtenPlaces(spec: ServiceSpec): Place[] {
-  return mountsIn(spec)
+  return mountsOfReplicas(spec)
     .filter(({ ReadOnly, VolumeOptions }) => !ReadOnly && !isInMemory(VolumeOptions?.DriverConfig?.Options))
     .flatMap((mount) => placeOfMount(spec, mount) ?? [])
     .filter(({ source }) => !isOfSystem(source));

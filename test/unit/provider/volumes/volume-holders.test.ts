@@ -130,6 +130,18 @@ describe('a preview', () => {
     expect(await failureOf(preview.up())).toContain('the volume shop-demo_folder-db-data exists already');
   });
 
+  it('deletes the volumes of all replicas for an image’s VOLUME, also after a scale-down', async () => {
+    scene.simulation.imageConfigs.set('web:1', { Volumes: { '/data': {} } });
+    const preview = new Guest('shop/demo', 'shop-demo');
+    for (const replicas of [3, 2]) {
+      preview.services = { web: { image: 'web:1', deploy: { replicas } } };
+      await preview.up();
+    }
+    expect(allVolumes()).toEqual(['', '.2', '.3'].map((number) => `shop-demo_folder-web-data${number}`));
+    await preview.down();
+    expect(allVolumes()).toEqual([]);
+  });
+
   it('deletes all that it has created: for a mount, for an image’s VOLUME, and for a service that has left', async () => {
     scene.simulation.imageConfigs.set('db:1', { Volumes: { '/more': {} } });
     const preview = new Guest('shop/demo', 'shop-demo');
