@@ -49,11 +49,11 @@ read_once() {
   fi
 }
 
-# snapshot_volume CONTAINERS PATH...: makes the tags for each read, as a release may have changed the image since the last one.
+# snapshot_volume CONTAINERS PATH...: makes the tags for each read, as a release may have changed the image since the last
+# one. Sets the caller's `usage`.
 snapshot_volume() {
-  local current
-  current=$(usage_tags "$name" "$folder")$(size_tags "$folder")$(image_tags "$name")
-  when_unlocked snapshot "$1" "$UNCONFIRMED,volume:$name$current$tags" "$folder" "${@:2}"
+  usage=$(usage_tags "$name" "$folder")
+  when_unlocked snapshot "$1" "$UNCONFIRMED,volume:$name$usage$(size_tags "$folder")$(image_tags "$name")$tags" "$folder" "${@:2}"
 }
 
 # objection_to_read: prints why the last snapshot doesn't count; nothing if it does.

@@ -33,7 +33,7 @@ save_unmounted() {
 
 # read_volume NAME FOLDER PAUSE
 read_volume() {
-  local definitions=() lineage size
+  local definitions=() lineage usage size
   if ! is_folder "$1"; then
     definitions=("$state/definitions/$1")
     mkdir -p "$state/definitions" && volume_definition "$1" >"$state/definitions/$1" || return
@@ -43,7 +43,7 @@ read_volume() {
   read_until_consistent "$1" "$2" "$3" "$lineage" "${definitions[@]}" && confirm_snapshot || return
   size=$(saved_size ${#definitions[@]})
   [[ $lineage == *,recreated* ]] || note_lineage "$2" || return
-  if [ -n "$(users_of "$1")" ]; then
+  if [[ $usage == *,live:* ]]; then
     rm -f "$state/saved-unused/$1"
   else
     size+=', not in use'
