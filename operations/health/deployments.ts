@@ -71,7 +71,8 @@ export function deploymentFindings(
   unfinished: UnfinishedDeployment | undefined,
 ): Finding[] {
   const up = commandLine('up', environment);
-  const fix = `correct the cause or take the change back, then run: ${up}`;
+  // Doesn't advise taking the change back, which could start an old image on files that a new one has converted.
+  const fix = `correct the cause, then run: ${up}`;
   const findings = notices.map(({ stack, state, release, commit, error, code }): Finding => {
     const name = `release ${release}${commit === undefined ? '' : ` (${commit})`}`;
     if (state === 'rolled back') {

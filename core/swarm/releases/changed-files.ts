@@ -135,7 +135,7 @@ export function describeObstacles(
     names.add(Name);
     const before = since ? ['--before', since.toISOString().replace(/\.\d+/, '')] : [];
     const restore = commandLine('restore', environment, '--volume', place.source, ...before);
-    restores.set(place.source, place.kind === 'volume' && !isTemplate(place) ? restore : `restore ${files}`);
+    restores.set(place.source, isTemplate(place) ? `restore ${files}` : restore);
   }
   const up = commandLine('up', environment);
   // A restore starts a service with replicas again, and the new image would convert the restored files too.
