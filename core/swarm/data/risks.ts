@@ -14,7 +14,8 @@ import { isTemplate, mountAbove } from './places';
 import type { DataEntry } from './record';
 import { sourceLine } from './volumes/advice';
 import { nodesNeeded, replicasOf } from './volumes/choose-nodes';
-import type { VolumePolicies } from './volumes/local';
+import { mountsIn, type VolumePolicies } from './volumes/local';
+import { pinOf } from './volumes/marks';
 import { isForEachReplica } from './volumes/replicas';
 
 /**
@@ -45,6 +46,20 @@ export function describeSecondWriter(workload: Workload, policies: VolumePolicie
   return {
     cause: `with start-first, the old and the new task of ${spec.Name} share the database files in ${folder.path}, which fails on their lock, or damages them`,
     fix: 'take `order: start-first` out of its update_config and rollback_config, and run up',
+  };
+}
+
+/**
+ * Describes the risk that a replica starts on another node than its own volume: swarm can't tie a replica to one of
+ * several nodes. Returns undefined if there is no such risk.
+ */
+export function describeStrayReplicas({ spec }: Workload, { record }: Inventory): Cause | undefined {
+  const mount = mountsIn(spec).find(isForEachReplica);
+  const nodes = pinOf(spec)?.hostnames.length ?? nodesNeeded(spec);
+  if (!mount || nodes <= 1) return undefined;
+  return {
+    cause: `the replicas of ${spec.Name} each have files in ${mount.Target}, and swarm may start one without them on another of its ${nodes} nodes`,
+    fix: `set \`max_replicas_per_node: 1\`, which gives each node one copy; or, if they need no files there, set ${sourceLine(record.stack, mountsKey(spec, mount.Target))}`,
   };
 }
 

@@ -20,7 +20,12 @@ import {
   type Ruling,
   type StackData,
 } from '../data/refusals';
-import { describeChangingHostname, describeSecondWriter, describeUnmountedRows } from '../data/risks';
+import {
+  describeChangingHostname,
+  describeSecondWriter,
+  describeStrayReplicas,
+  describeUnmountedRows,
+} from '../data/risks';
 import { describeHiddenFiles } from '../data/undecided';
 import { keptMounts } from '../data/volumes/kept-mounts';
 import { policyOf } from '../data/volumes/local';
@@ -152,6 +157,7 @@ function risksOf(spec: ServiceSpec, inventory: Inventory): Cause[] {
   return [
     describeSecondWriter(workload, inventory.record.policies),
     describeUnmountedRows(workload, inventory),
+    describeStrayReplicas(workload, inventory),
     // Only the default host name is checked. With a `hostname` in the compose file, the user has chosen RabbitMQ's
     // folder, which is named after it.
     hostname === defaultHostname(spec) ? describeChangingHostname(spec.Name, hostname, inventory) : undefined,

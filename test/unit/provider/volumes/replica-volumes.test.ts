@@ -173,6 +173,17 @@ it('leaves the files with their nodes if each node runs one replica', async () =
   ]);
 });
 
+it('refuses several replicas on each of several nodes, as they could swap nodes, until a printed line is set', async () => {
+  data.addImage('shop:1', [PATH]);
+  const placement = { constraints: ['node.role == worker'], max_replicas_per_node: 2 };
+  const service = { image: 'shop:1', deploy: { replicas: 4, placement } };
+  await expect(data.release(service)).rejects.toThrow(/another of its 2 nodes[^]*'db:\/srv\/storage': source/);
+  expect(data.app.scene.simulation.machines.flatMap(({ containersById }) => [...containersById.keys()])).toEqual([]);
+  data.inputs = { ...data.inputs, mounts: { [`db:${PATH}`]: 'source' } };
+  await data.release(service);
+  expect([data.app.tasks().length, pinOf(spec())]).toEqual([4, undefined]);
+});
+
 it('neither pins nor pauses replicas for the system’s folders and installed packages', async () => {
   const paths = ['/tmp', '/var/cache/nginx', '/var/log', '/app/node_modules'];
   data.addImage('shop:1', paths);
