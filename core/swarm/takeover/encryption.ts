@@ -4,7 +4,7 @@
  */
 import type { ApiNetwork, ApiService } from '../../docker/types';
 import { StepError } from '../../errors';
-import { networksToReplace, servicesOn } from '../services/network-change';
+import { networksToReplace, servicesOn } from '../releases/network-change';
 
 /**
  * @param isEncrypted the value of `encryptNetworks`

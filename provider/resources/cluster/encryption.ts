@@ -17,7 +17,7 @@ import {
   replacementOf,
   withEncryptionSetting,
 } from '../../../core/swarm/encryption';
-import { isOfStacks, networksToReplace, recordOf, servicesOn } from '../../../core/swarm/services/network-change';
+import { isOfStacks, networksToReplace, recordOf, servicesOn } from '../../../core/swarm/releases/network-change';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { stackOf } from '../../../core/swarm/specs';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';

@@ -21,7 +21,7 @@ import {
   recordOf,
   type Replaced,
   withRecord,
-} from '../../../core/swarm/services/network-change';
+} from '../../../core/swarm/releases/network-change';
 import { fullyReplicatedServices, judgeRestored } from '../../../core/swarm/services/replicas';
 import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';

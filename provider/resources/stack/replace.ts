@@ -25,7 +25,7 @@ import { encryptsNetworks, withEncryption } from '../../../core/swarm/encryption
 import { swarmMtu, withMtu } from '../../../core/swarm/mtu';
 import { isDetached } from '../../../core/swarm/releases/detach';
 import { changedNetworks, hasLostMtu } from '../../../core/swarm/releases/network-settings';
-import { type Replaced, usersOf } from '../../../core/swarm/services/network-change';
+import { type Replaced, usersOf } from '../../../core/swarm/releases/network-change';
 import { stackIn, type SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { stackOf } from '../../../core/swarm/specs';
 import { startSecondsOf } from '../../../operations/access/limits';

@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ApiNetwork } from '../../../../core/docker/types';
 import type { PropertyMap } from '../../../../core/state/values';
 import { detached } from '../../../../core/swarm/releases/detach';
-import { withRecord } from '../../../../core/swarm/services/network-change';
+import { withRecord } from '../../../../core/swarm/releases/network-change';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { refusalOf, Scene } from '../../../support/simulation/scene';
 import { changeByHand, StackRun } from '../../../support/simulation/stack-run';
