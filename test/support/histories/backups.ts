@@ -18,8 +18,8 @@ export interface Holder {
 export class Backups {
   /** True if a node's last backup may have failed, which `status` then reports. */
   mayHaveFailed = false;
-  /** The rows of the last backup of each volume and folder, unless they were lost before it. */
-  private readonly saved = new Map<string, string[]>();
+  /** The rows that a restore has to bring back, by volume or folder. */
+  private readonly saved = new Map<string, { rows: string[]; isAfterLoss: boolean }>();
 
   constructor(
     private readonly now: Situation,
@@ -32,10 +32,16 @@ export class Backups {
     this.mayHaveFailed = !hasSucceeded || (this.mayHaveFailed && off.size > 0);
     for (const { rows, view } of holders) {
       const { node, place, loss } = rows;
-      if (node === undefined || place === undefined || loss) continue;
+      if (node === undefined || place === undefined) continue;
       const found = off.has(node) ? undefined : await this.world.savedRows(node, place);
+      if (loss) {
+        // data-details.md: a restore prefers the last backup from before the volume was removed.
+        if (found && this.saved.get(place)?.isAfterLoss !== false)
+          this.saved.set(place, { rows: found, isAfterLoss: true });
+        continue;
+      }
       const missing = rows.missingAmong(found ?? []);
-      if (found && missing.length === 0) this.saved.set(place, found);
+      if (found && missing.length === 0) this.saved.set(place, { rows: found, isAfterLoss: false });
       // backups.md: the volume of a removed service is no longer saved. Without quorum, nobody can tell.
       if (!hasSucceeded || !serviceWithRole(view, 'db')) continue;
       const details = missing.map((row) => `${row} is not in the backup of ${place} on ${node}`);
@@ -47,20 +53,21 @@ export class Backups {
   /**
    * To be called before the observation, so that the rules expect the restored rows.
    * @param target the argument of `--node`
+   * @returns true if the files were replaced
    */
-  afterRestore({ status, text }: CommandResult, holder: Holder, target: string | undefined): void {
+  afterRestore({ status, text }: CommandResult, holder: Holder, target: string | undefined): boolean {
     const { rows } = holder;
     const saved = this.saved.get(rows.place ?? '');
     const [, node] = / on (node\d+) has the data of /.exec(text) ?? [];
     if (node !== undefined) {
-      // If all backups were made after the loss, the one that is restored has whatever was written since.
-      if (!saved && !rows.loss) throw new Violation(4, 'a restore has replaced the rows by an incomplete backup');
-      rows.afterRestore(saved ?? [], node);
+      if (!saved) throw new Violation(4, 'a restore has replaced the rows by an incomplete backup');
+      rows.afterRestore(saved.rows, node);
     } else if (status === 0) {
       throw new Violation(4, 'a restore has succeeded without restoring');
     } else if (saved && this.canRestore(holder, target)) {
       throw new Violation(5, 'a valid restore has failed');
     }
+    return node !== undefined;
   }
 
   private isAllThere(holders: readonly Holder[]): boolean {

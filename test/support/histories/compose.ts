@@ -69,7 +69,7 @@ export class Compose {
 }
 
 /** True if the container of compose writes to a volume or folder of a node. */
-export function writesTo(mounts: readonly ComposeMount[], node?: string, place?: string): boolean {
+function writesTo(mounts: readonly ComposeMount[], node?: string, place?: string): boolean {
   return mounts.some((mount) => mount.node === node && mount.place === place && !mount.isReadOnly);
 }
 

@@ -221,8 +221,11 @@ class Player {
     const { place } = holder.rows;
     if (place === undefined) return;
     const result = await this.run('restore', ['--volume', place, ...(node === undefined ? [] : ['--node', node])]);
-    this.backups.afterRestore(result, holder, node);
+    const isRestored = this.backups.afterRestore(result, holder, node);
+    const runs = (): boolean => holder.view.containers.some(({ role }) => role === 'db');
+    const hasRun = runs();
     await this.observe('command');
+    if (!isRestored && hasRun && !runs()) throw new Violation(3, 'a refused restore has stopped the database');
   }
 
   private holder(name: string): Rules | Guest {

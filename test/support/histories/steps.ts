@@ -450,12 +450,13 @@ const GUEST_COMMANDS: typeof EDITS = {
   'guest-killed': { weight: 1, choices: () => ['1', '2', '4', '6'], apply: GUEST_UP.apply },
   // Declares a stack of the owner as well.
   'guest-claim': { weight: 1 },
-  'guest-down': { weight: 2, choices: (now) => when(now.hasGuest), apply: (now) => (now.hasGuest = false) },
+  'guest-down': { weight: 5, choices: (now) => when(now.hasGuest), apply: (now) => (now.hasGuest = false) },
   // The arguments are a key of PREVIEW_STACKS, and the moment at which the run is killed.
   'preview-up': {
     weight: 16,
     choices: ({ preview }) => pairs(preview ? [preview] : Object.keys(PREVIEW_STACKS), ['', 2, 4]),
-    isDull: (now, whose, moment = '') => moment !== '' || (whose === 'guest' && now.hasGuest),
+    // While the guest is there, its stack has a holder. Once it has left, its volume is the one to collide with.
+    isDull: (now, whose, moment = '') => moment !== '' || (whose === 'guest') === now.hasGuest,
     apply: (now, whose) => ([now.preview, now.hasHadPreview] = [whose, true]),
   },
   'preview-down': PREVIEW_REMOVAL,

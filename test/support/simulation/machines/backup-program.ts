@@ -27,6 +27,7 @@ interface Saved extends Snapshot {
 /** A place is the name of a volume, or the path of a folder. */
 const isFolder = (place: string): boolean => place.startsWith('/');
 const pathOf = (place: string): string => (isFolder(place) ? place : volumeNamed(place).Mountpoint);
+const itemOf = (place: string): string => `${isFolder(place) ? 'folder' : 'volume'} ${place}`;
 const keyOf = ({ name }: SimulatedMachine, place: string): string => `${place} on ${name}`;
 
 export class BackupProgram {
@@ -84,8 +85,8 @@ export class BackupProgram {
     const result = [
       new Date().toISOString(),
       missing.length,
-      ...saved.map((place) => `volume ${place}: saved in 0 s (1kB)`),
-      ...missing.map((place) => `volume ${place}: failed: no node has saved it`),
+      ...saved.map((place) => `${itemOf(place)}: saved in 0 s (1kB)`),
+      ...missing.map((place) => `${itemOf(place)}: failed: no node has saved it`),
       '',
     ].join('\n');
     this.results.set(machine, result);
@@ -113,10 +114,10 @@ export class BackupProgram {
     return [now, now + DAY_SECONDS, 'active', 'idle', 'current', this.results.get(machine) ?? ''].join('\n');
   }
 
-  /** As in operations/backup/program/selection.sh, an old copy is saved until a backup has found it unused. */
+  /** As in operations/backup/program/selection.sh, an old copy of a volume is saved until a backup has found it unused. */
   private selection(machine: SimulatedMachine): string[] {
     const isStillSaved = (place: string): boolean =>
-      usersOf(machine, place).length > 0 || !this.savedUnused.has(keyOf(machine, place));
+      !isFolder(place) && (usersOf(machine, place).length > 0 || !this.savedUnused.has(keyOf(machine, place)));
     const wanted = new Set([...this.listed, ...noted(machine, 'save'), ...noted(machine, 'old').filter(isStillSaved)]);
     return [...wanted].filter((place) => machine.files.folder(pathOf(place)));
   }
