@@ -12,9 +12,9 @@ import { isReady, nameOf } from '../nodes';
 import { jobStateOf } from '../schedules/marks';
 import type { SwarmSnapshot } from '../snapshot';
 import { stackOf } from '../specs';
-import { isInFirstAttempt } from './jobs';
-import { isJob } from './mode';
-import { isEnded } from './tasks';
+import { isInFirstAttempt } from '../services/jobs';
+import { isJob } from '../services/mode';
+import { isEnded } from '../services/tasks';
 
 const RECORD_LABEL = 'pulumi-swarm.network-change';
 
