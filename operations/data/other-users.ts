@@ -50,10 +50,11 @@ export async function findOtherWriters(starting: Starting, { onManager, reader }
     if (stack === undefined) return undefined;
     return stack === record?.stack ? record : ownRecord(stack, swarm, configs);
   };
-  const isUnintended = ({ spec, place, container, service }: Writer): boolean => {
+  const isUnintended = ({ spec, place, container, service, isStray }: Writer): boolean => {
     const own = recordOf(stackOf(spec));
     // No file says what a service that was deployed by hand is meant to share.
     if (!own) return false;
+    if (isStray) return true;
     if ([own.policies, policies].some((some) => policyOf(place.source, some) === 'shared')) return false;
     // The container of `exec --fresh` is the user's own copy of a service.
     if (container.Labels?.[FRESH_LABEL] !== undefined) return false;
@@ -62,7 +63,7 @@ export async function findOtherWriters(starting: Starting, { onManager, reader }
     return !declaredStacks.includes(stack ?? '') && recordOf(stack) === undefined;
   };
   const others = writers.filter(isUnintended);
-  return others.length > 0 ? describeWriters(others) : undefined;
+  return others.length > 0 ? describeWriters(others, 'would start on') : undefined;
 }
 
 /** Guards tasks that start outside a release. @throws StepError (`refused`) if their files have another writer */

@@ -6,6 +6,7 @@
 import { hasDigest } from '../../core/compose/image';
 import { type ServiceSpec } from '../../core/docker/types';
 import { changeRefusal, type Step, StepError } from '../../core/errors';
+import { isWithin } from '../../core/swarm/data/paths';
 import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
 import type { ImageNeeds } from '../../core/swarm/releases/images';
 import { refusalOfObstacles } from '../../core/swarm/releases/locate';
@@ -36,6 +37,8 @@ interface RelocationPlan extends Pick<ImageNeeds, 'swarm' | 'starts' | 'spare'> 
   work: Step;
   /** The starts for which it is checked that their nodes have room, and have the paths that the service mounts. */
   essential: readonly Start[];
+  /** The folders that the work creates, so the nodes needn't have them yet. Default: none. */
+  createdFolders?: readonly string[];
   /** Names of the services that may be judged afterwards. */
   names: readonly string[];
   /** Logins to registries. Default: those of the user on the manager. */
@@ -50,7 +53,7 @@ export class Relocation {
 
   /** Changes no service. @throws StepError (`refused`) if a task would stop whose successor can't start */
   static async prepare(plan: RelocationPlan, access: DataAccess, context: StepContext): Promise<Relocation> {
-    const { swarm, starts, essential, names, work, registries = {} } = plan;
+    const { swarm, starts, essential, names, work, createdFolders = [], registries = {} } = plan;
     const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
     // Only an obstacle for a service whose running tasks would be stopped refuses the work.
     const refuse = (obstacles: readonly Obstacle[]): void => {
@@ -59,7 +62,9 @@ export class Relocation {
       const blocking = certain.filter(({ service }) => stopping.includes(service));
       if (blocking.length > 0) throw changeRefusal(refusalOfObstacles(blocking, { attempted: work }));
     };
-    refuse(obstaclesOf(essential, swarm, [], await readMissingPaths(essential, nodeAccess)));
+    const staysMissing = (path: string): boolean => !createdFolders.some((folder) => isWithin(path, folder));
+    const missing = [...(await readMissingPaths(essential, nodeAccess))];
+    refuse(obstaclesOf(essential, swarm, [], new Map(missing.map(([id, paths]) => [id, paths.filter(staysMissing)]))));
     const logins =
       starts.length > 0 ? await access.onManager((manager) => loginsFor(manager, registries, context)) : {};
     refuse(await provideImages(plan, { logins }, access, context));

@@ -43,13 +43,16 @@ import type { VolumeSwarm } from './swarm';
 
 /**
  * Brings the images to the nodes on which the services will start.
+ * @param createdFolders the folders that a restore brings back
  * @throws StepError (`refused`) if a service that runs now couldn't start there, or would meet another writer
  */
 export async function prepareUsers(
   swarm: VolumeSwarm,
   handover: Handover,
   snapshot: SwarmSnapshot,
+  createdFolders: readonly string[] = [],
 ): Promise<Relocation> {
+  const subject = [...handover.volumes, ...(handover.folders ?? [])].join(', ');
   const starts = handover.stopping.flatMap((service): Start[] => {
     const spec = started(service.Spec);
     const { nodes = nodesWithDataOf(service, snapshot) } =
@@ -62,12 +65,13 @@ export async function prepareUsers(
     swarm: snapshot,
     starts,
     essential: starts,
+    createdFolders,
     spare: handover.stopping.map(({ Spec }) => Spec),
     names: stoppingServices(handover),
     registries: Object.fromEntries(
       stacksOf(swarm, handover).flatMap(({ registries = {} }) => Object.entries(registries)),
     ),
-    work: { subject: handover.volumes.join(', '), step: 'preparing its services', outcome: 'none was stopped' },
+    work: { subject, step: 'preparing its services', outcome: 'none was stopped' },
   };
   await assertNoOtherWriters({ starts, swarm: snapshot }, plan.work, swarm, swarm.context);
   return Relocation.prepare(plan, swarm, swarm.context);

@@ -69,7 +69,11 @@ export async function restoreVolume(
   if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
     throw refusal(request.volume, 'its services have changed during the download', 'run it again');
   }
-  const relocation = await prepareUsers(swarm, handover, snapshot);
+  // `source` is the folder of a volume that is bound to one.
+  const relocation = await prepareUsers(swarm, handover, snapshot, [
+    ...folders,
+    ...backups.map(({ source }) => source),
+  ]);
   await stopUsers(swarm, handover, snapshot);
   for (const backup of backups) {
     const kept = await placeVolume(ssh, id, backup, signal).catch((error: unknown) => {

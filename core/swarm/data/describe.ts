@@ -87,15 +87,15 @@ export function describeMissing(
     };
   // A volume that is bound to a folder is empty, or looks new without a marker, while that folder's disk isn't mounted.
   const mayLackItsDisk = device !== undefined && (reason === 'empty' || !entry.isMarked);
-  if (kind === 'folder' || mayLackItsDisk)
-    return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
   // `name` may be a list of nodes, or a node that has left. The command then has a placeholder for the node.
   const target = inventory.nodes.some((one) => nameOf(one) === name) ? name : undefined;
+  const restore = `restore its backup if it has one: ${restoreCommand(environment, source, target)}`;
+  if (kind === 'folder' || mayLackItsDisk) return { cause, fix: `mount its disk again, or ${restore}` };
   const copy =
     inventory.nodes.length > 1
       ? `use an old copy, if \`volumes\` lists one (${useCopyCommand(environment, source)}), or `
       : '';
-  return { cause, fix: `${copy}restore its backup if it has one: ${restoreCommand(environment, source, target)}` };
+  return { cause, fix: `${copy}${restore}` };
 }
 
 /** Describes data that is left behind: it stays on its disk, but the service's next task would look elsewhere. */

@@ -9,6 +9,7 @@ import { printable } from '../../text/printable';
 import { type Cause, joinCauses } from '../cause';
 import { guestOf } from '../guests';
 import { nameOf } from '../nodes';
+import { isEnded } from '../services/tasks';
 import { serviceNamed, type SwarmSnapshot } from '../snapshot';
 import { isInMemory, stackOf } from '../specs';
 import { placeText } from './describe';
@@ -29,6 +30,11 @@ export interface Writer {
   container: ApiListedContainer;
   /** The service whose task the container is. Absent for a container of docker compose, or of `docker run`. */
   service?: ApiService;
+  /**
+   * True if the container's task has ended, and somebody has started it again, as `docker restart` does. Swarm has
+   * replaced the task, and will never stop this container.
+   */
+  isStray: boolean;
 }
 
 /** Lists the volumes and folders that a service writes to, without those in memory and those of the node's system. */
@@ -40,8 +46,9 @@ export function writtenPlaces(spec: ServiceSpec): Place[] {
 }
 
 /**
- * Lists the containers that write to a service's files, apart from those of its own stack. Nodes that weren't read have
- * none.
+ * Lists the containers that write to a service's files, apart from the tasks of its own stack. Nodes that weren't read
+ * have none.
+ * @param swarm read before the disks, so that a task which has just ended doesn't look like a stray container
  * @param start the service, and the nodes that may get its tasks
  */
 export function findWriters(
@@ -56,9 +63,13 @@ export function findWriters(
       const disk = disks.get(node.ID);
       for (const container of disk?.containers.filter(mayWrite) ?? []) {
         const written = placesWrittenBy(container).flatMap((other) => locationsOf(other, node.ID, disk));
-        if (stackOf(container) === stackOf(spec) || !overlap(locations, written)) continue;
-        const service = serviceNamed(container.Labels?.[SERVICE_LABEL] ?? '', swarm);
-        writers.push({ spec, place, node, container, service });
+        if (!overlap(locations, written)) continue;
+        const isStray = swarm.tasks.some(
+          (task) => isEnded(task) && task.Status.ContainerStatus?.ContainerID === container.Id,
+        );
+        if (!isStray && stackOf(container) === stackOf(spec)) continue;
+        const service = isStray ? undefined : serviceNamed(container.Labels?.[SERVICE_LABEL] ?? '', swarm);
+        writers.push({ spec, place, node, container, service, isStray });
       }
     }
   }
@@ -131,20 +142,24 @@ export function sharesFiles({ policies = {} }: DataRecord): boolean {
   return Object.values(policies).includes('shared');
 }
 
-/** Describes all writers at once, so that one refusal has every command, and the whole line to add. */
-export function describeWriters(writers: readonly Writer[]): Cause {
-  const { cause, fix } = joinCauses(writers.map(describeWriter));
-  const sources = [...new Set(writers.map(({ place }) => place.source))].sort();
+/**
+ * Describes all writers at once, so that one message has every command, and the whole line to add.
+ * @param verb what the services do with the files
+ */
+export function describeWriters(writers: readonly Writer[], verb: 'would start on' | 'runs on'): Cause {
+  const { cause, fix } = joinCauses(writers.map((writer) => describeWriter(writer, verb)));
+  const sources = [...new Set(writers.filter(({ isStray }) => !isStray).map(({ place }) => place.source))].sort();
+  if (sources.length === 0) return { cause, fix };
   const entries = sources.map((source) => `${/^[\w./-]+$/.test(source) ? source : JSON.stringify(source)}: shared`);
   const line = `\`volumes: { ${entries.join(', ')} }\``;
   return { cause, fix: `${fix}; or, if both are meant to write there, set ${line}, and run up` };
 }
 
-function describeWriter({ spec, place, node, container, service }: Writer): Cause {
+function describeWriter({ spec, place, node, container, service }: Writer, verb: string): Cause {
   const name = printable(container.Names[0]?.slice(1) ?? container.Id);
   const guest = service && guestOf(service.Spec);
   const writer = guest === undefined ? name : `${name} of the guest ${printable(guest)}`;
-  const cause = `${spec.Name} would start on ${placeText(place)}, which the container ${writer} on ${nameOf(node)} writes to`;
+  const cause = `${spec.Name} ${verb} ${placeText(place)}, which the container ${writer} on ${nameOf(node)} writes to`;
   if (!service) {
     // A container with `restart: always` that is only stopped starts again with Docker, as after a reboot.
     const command = `docker update --restart=no ${name} && docker stop ${name}`;

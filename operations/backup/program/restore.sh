@@ -180,8 +180,8 @@ place_folder() {
 
 require_unused() {
   local users
-  users=$(users_of "$1" | xargs) || exit
-  [ -z "$users" ] || stop "it is in use by $users" 'stop that first'
+  users=$(list_containers "$1" --format '{{.Names}}' | xargs) || exit
+  [ -z "$users" ] || stop "it is in use by $users" "run on $MACHINE: docker stop $users"
 }
 
 # volume_stage: prints a folder on the disk of Docker's volumes, so that moving the files takes no time.

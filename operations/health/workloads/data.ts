@@ -6,6 +6,7 @@ import { describeMissing, optOutHint, placeText } from '../../../core/swarm/data
 import { homesOf, type Inventory, unnamedData, unnamedOf, workloadOf } from '../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
+import { describeWriters, findWriters } from '../../../core/swarm/data/other-writers';
 import { type DataRecord } from '../../../core/swarm/data/record';
 import { lostRecords, type RecordCopies } from '../../../core/swarm/data/record-copies';
 import {
@@ -15,7 +16,10 @@ import {
   imageWithFixedDigest,
 } from '../../../core/swarm/data/risks';
 import { isUp } from '../../../core/swarm/data/unnamed';
+import { policyOf } from '../../../core/swarm/data/volumes/local';
+import { isOfTask } from '../../../core/swarm/data/volumes/options';
 import { compareNames, takesTasks } from '../../../core/swarm/nodes';
+import { nodesRunning } from '../../../core/swarm/releases/starts';
 import { hostnameOf } from '../../../core/swarm/services/hostnames';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
@@ -63,6 +67,7 @@ export function dataFindings(agreements: Agreements, inventory: Inventory): Find
     const lost = lostData(service, inventory, agreements, restart);
     const findings = [
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
+      ...secondWriters(service, inventory),
       ...riskySettings(service, inventory),
       ...movingTag(service, inventory),
     ];
@@ -134,6 +139,21 @@ function dataAtRisk(service: ApiService, inventory: Inventory, restart: string):
       fix: `move the data to a lasting volume: ${restart}`,
     };
   });
+}
+
+/**
+ * Reports the containers outside the swarm that write to a running service's files. No command starts a service beside
+ * one, but it may start later, as after a reboot. A second copy of a task is a problem; any other container may be meant.
+ */
+function secondWriters(service: ApiService, inventory: Inventory): ServiceFinding[] {
+  const start = { spec: service.Spec, nodes: nodesRunning(service, inventory) };
+  const writers = findWriters(start, inventory, inventory.disks).filter(({ place, container, isStray }) => {
+    const isShared = policyOf(place.source, inventory.record.policies) === 'shared';
+    return isStray || (!isOfTask(container) && !isShared);
+  });
+  if (writers.length === 0) return [];
+  const severity = writers.some(({ isStray }) => isStray) ? 'problem' : 'warning';
+  return [{ severity, code: 'data-at-risk', ...describeWriters(writers, 'runs on') }];
 }
 
 function riskySettings({ Spec }: ApiService, inventory: Inventory): ServiceFinding[] {

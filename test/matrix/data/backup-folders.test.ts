@@ -86,6 +86,13 @@ describe('backups of a folder and a share', () => {
     ]);
   });
 
+  it('restore the folder after it was deleted', async () => {
+    await machines.run(2, `rm -r ${LETTERS}`);
+    await expect(environment.command('status')).rejects.toThrow(`--volume ${LETTERS} --node node2`);
+    await environment.command('restore', '--volume', LETTERS, '--node', 'node2');
+    expect(await machines.run(2, `${APP} cat /letters/first`)).toEqual(['saved']);
+  });
+
   it('bring the folder back in a full restore, which leaves the surviving share alone', async () => {
     await machines.run(1, 'echo newer >/srv/share/file; docker swarm leave --force');
     await machines.run(

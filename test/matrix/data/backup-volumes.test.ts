@@ -141,7 +141,7 @@ describe('backups of a running swarm', () => {
 
   it('replace a volume only when its service has stopped', async () => {
     await machines.run(2, `${APP} sh -c 'echo damaged >/plain/file; echo damaged >/shared/file'`);
-    await expect(restore(2, ['files_plain'])).rejects.toThrow('it is in use by files_app.1\n');
+    await expect(restore(2, ['files_plain'])).rejects.toThrow('it is in use by files_app.1.');
     await machines.run(1, 'docker service scale --detach files_app=0');
     await machines.run(2, 'while [ -n "$(docker ps -q)" ]; do sleep 1; done');
     const [kept] = await restore(2, ['files_plain']);

@@ -43,7 +43,8 @@ export class MemoryAccess extends Access {
   private connected(machine: SimulatedMachine): ConnectedMachine {
     const openUnixSocket = (): Promise<Duplex> => this.open(machine);
     const run = async (_step: string, command: string, { stdin = '', onStdout }: ExecOptions = {}): Promise<string> => {
-      const script = scriptOf(command, String(stdin));
+      const script =
+        machine.scripts.find(({ matches }) => matches(command, String(stdin))) ?? scriptOf(command, String(stdin));
       if (!script) return '';
       const { faults } = this.simulation;
       await faults.before(machine, `exec ${script.name}`);

@@ -60,7 +60,7 @@ describe('the restore of a volume', () => {
     root.shell(`echo damaged >${VOLUME}/_data/table`);
     await fetchVolume(root.ssh, 'today', backup, signal);
     await expect(placeVolume(root.ssh, 'today', backup, signal)).rejects.toThrow(
-      /in use by shop_database.1\n {2}fix: /,
+      /in use by (shop_database\.1\.t+)\n {2}fix: run on node1: docker stop \1$/,
     );
     root.shell(`rm -r ${VOLUME}/user /var/lib/repository`);
     const kept = await placeVolume(root.ssh, 'today', backup, signal);

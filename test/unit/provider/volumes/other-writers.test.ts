@@ -5,6 +5,7 @@ import type { ApiMount } from '../../../../core/docker/types';
 import { messageOf } from '../../../../core/errors';
 import { FRESH_LABEL } from '../../../../core/swarm/exec/fresh';
 import { GUEST_LABEL } from '../../../../core/swarm/guests';
+import { readDataFindings } from '../../../../operations/health/workloads/data';
 import { moveVolume } from '../../../../operations/volumes/move';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { ComposeContainer } from '../../../support/simulation/data/compose-container';
@@ -227,6 +228,33 @@ describe('sharing on purpose', () => {
     await app.up();
     await createByHand('app_db-fresh', { [FRESH_LABEL]: 'app' });
     expect(await app.scene.restart('app_db')).toMatchObject({ converged: true });
+  });
+});
+
+describe('a writer that starts beside a running service', () => {
+  const findings = async (): Promise<string[][]> => {
+    const { access, context } = app.scene;
+    const declared = { stacks: [{ name: 'app' }], recordCopies: () => undefined };
+    const found = await readDataFindings(declared, await app.look(), { ...access, logins: {}, signal: context.signal });
+    return found.filter(({ severity }) => severity !== 'advice').map(({ severity, cause }) => [severity, cause]);
+  };
+
+  it('gets a warning in `status`, as a container of docker compose does after a reboot', async () => {
+    await app.up();
+    expect(await findings()).toEqual([]);
+    startCompose();
+    expect(await findings()).toEqual([['warning', REFUSED.replace('would start on', 'runs on')]]);
+  });
+
+  it('is a problem, and refuses a restart, if it is an ended task that `docker restart` has started again', async () => {
+    await app.up();
+    const old = app.scene.simulation.containerOf('app_db');
+    await app.scene.restart('app_db');
+    expect(await findings()).toEqual([]);
+    old.request.state = () => 'running';
+    app.scene.simulation.machine('n4').containersById.set(old.id, old);
+    expect(await findings()).toEqual([['problem', expect.stringContaining(`the container ${old.request.name} on n4`)]]);
+    expect(await refusal(() => app.scene.restart('app_db'))).toContain(`docker stop ${old.request.name}`);
   });
 });
 

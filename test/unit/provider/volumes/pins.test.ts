@@ -1,9 +1,11 @@
 /** Services that are pinned to their volumes, on a simulated swarm. */
 import { withoutPin } from '../../../../core/swarm/data/volumes/marks';
 import { waitDown } from '../../../../operations/access/nodes';
+import { listSnapshots } from '../../../../operations/backup/program';
 import { moveVolume } from '../../../../operations/volumes/move';
 import { restoreVolume } from '../../../../operations/volumes/restore';
 import type * as simulatedTime from '../../../support/simulated-time';
+import { BackupProgram } from '../../../support/simulation/machines/backup-program';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
 import { database, DISPOSABLE, on, VolumeScene } from '../../../support/simulation/volume-scene';
@@ -41,6 +43,21 @@ describe('a service with a local volume', () => {
     await expect(restoreVolume(app.volumeSwarm, [backup], { volume: 'app_data', node: 'n5' })).rejects.toThrow(
       /folder \/srv\/uploads, which has no files on n5[^]*SWARM_ALLOW_EMPTY_VOLUMES=test:\/srv\/uploads /,
     );
+  });
+
+  it('gets a folder back from its backup, also if the folder was deleted while it runs', async () => {
+    const machine = app.scene.simulation.machine('n4');
+    app.services.db = database({}, { volumes: ['/srv/letters:/letters'] });
+    machine.files.write('/srv/letters/first', 'saved');
+    await app.up();
+    const program = new BackupProgram('test', [machine], []);
+    machine.scripts.push(...program.scripts);
+    program.run(machine);
+    const { ssh } = await app.volumeSwarm.connect(app.volumeSwarm.nodeNamed('n4', await app.look()));
+    const snapshots = await listSnapshots(ssh, app.scene.context.signal);
+    machine.files.remove('/srv/letters');
+    await restoreVolume(app.volumeSwarm, snapshots, { volume: '/srv/letters' });
+    expect(app.scene.simulation.containerOf('app_db').read('/letters/first')).toBe('saved');
   });
 
   it('waits for its node without any setting, and status says why', async () => {
