@@ -1,6 +1,4 @@
 /** Empties a volume that is in use, and starts its services afresh. */
-import type { ApiNode } from '../../core/docker/types';
-import { isUp, SERVICE_LABEL } from '../../core/swarm/data/unnamed';
 import { nodesToEmpty } from '../../core/swarm/data/volumes/emptying';
 import { type Handover, refusal, usersOf } from '../../core/swarm/data/volumes/handover';
 import { isLocal } from '../../core/swarm/data/volumes/local';
@@ -8,7 +6,7 @@ import { runOnFiles } from '../data/files';
 import { NodeReader } from '../data/reader';
 import { readRecords, storeRecord } from '../data/record';
 import { createSubfolders } from '../data/secure';
-import { prepareUsers, secureUsers, startUsers, stopUsers } from './handover';
+import { assertNoOtherUser, prepareUsers, secureUsers, startUsers, stopUsers } from './handover';
 import type { VolumeSwarm } from './swarm';
 
 export interface Emptying {
@@ -43,23 +41,6 @@ export async function planEmptying(swarm: VolumeSwarm, volume: string): Promise<
     copies.push({ node: name, folder: copy?.Mountpoint });
   }
   return { volume, services, copies: copies.sort((one, other) => one.node.localeCompare(other.node)) };
-}
-
-/**
- * Refuses if a container that won't be stopped uses the volume, such as a job or a container started by hand. It would
- * lose its files while it works.
- */
-async function assertNoOtherUser(
-  swarm: VolumeSwarm,
-  node: ApiNode,
-  { volume, services }: Omit<Emptying, 'copies'>,
-): Promise<void> {
-  const { api, name } = await swarm.connect(node);
-  const containers = await api.allContainers({ volume: [volume] }, { signal: swarm.context.signal });
-  const other = containers.find((one) => isUp(one) && !services.includes(one.Labels?.[SERVICE_LABEL] ?? ''));
-  if (!other) return;
-  const cause = `it is used by the container ${other.Names[0]?.slice(1) ?? other.Id} on ${name}`;
-  throw refusal(volume, cause, 'wait for that container to end, or stop it');
 }
 
 /**

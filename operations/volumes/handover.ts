@@ -9,7 +9,8 @@
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { type Step } from '../../core/errors';
 import { markerOf } from '../../core/swarm/data/places';
-import type { Handover } from '../../core/swarm/data/volumes/handover';
+import { isUp, SERVICE_LABEL } from '../../core/swarm/data/unnamed';
+import { type Handover, hasMounted, refusal } from '../../core/swarm/data/volumes/handover';
 import { pinLabelsOf, servicesNeedingPins } from '../../core/swarm/data/volumes/hold';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import {
@@ -75,6 +76,26 @@ export async function prepareUsers(
   };
   await assertNoOtherWriters({ starts, swarm: snapshot }, plan.work, swarm, swarm.context);
   return Relocation.prepare(plan, swarm, swarm.context);
+}
+
+/**
+ * Refuses if a container that won't be stopped uses a volume or folder, such as a job or a container started by hand. It
+ * would lose its files while it works.
+ * @param services names of the services that will be stopped
+ */
+export async function assertNoOtherUser(
+  swarm: VolumeSwarm,
+  node: ApiNode,
+  { volume, services }: { volume: string; services: readonly string[] },
+): Promise<void> {
+  const { api, name } = await swarm.connect(node);
+  const containers = await api.allContainers({}, { signal: swarm.context.signal });
+  const other = containers.find(
+    (one) => isUp(one) && hasMounted(one, volume) && !services.includes(one.Labels?.[SERVICE_LABEL] ?? ''),
+  );
+  if (!other) return;
+  const cause = `it is used by the container ${other.Names[0]?.slice(1) ?? other.Id} on ${name}`;
+  throw refusal(volume, cause, 'wait for that container to end, or stop it');
 }
 
 function stacksOf({ stacks }: VolumeSwarm, { stopping }: Handover): VolumeSwarm['stacks'] {

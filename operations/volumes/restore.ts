@@ -22,7 +22,7 @@ import { formatAge, tagValues, writersOf } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
 import { NodeReader } from '../data/reader';
 import { readHistory } from '../release/history';
-import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
+import { assertNoOtherUser, prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type VolumeSwarm } from './swarm';
 
 export interface VolumeRestore {
@@ -69,6 +69,8 @@ export async function restoreVolume(
   if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
     throw refusal(request.volume, 'its services have changed during the download', 'run it again');
   }
+  const services = handover.stopping.map(({ Spec }) => Spec.Name);
+  for (const { name } of backups) await assertNoOtherUser(swarm, target, { volume: name, services });
   // `source` is the folder of a volume that is bound to one.
   const relocation = await prepareUsers(swarm, handover, snapshot, [
     ...folders,

@@ -48,10 +48,10 @@ unconfirmed_lines() {
   grep -F "\"$UNCONFIRMED\"" <<<"$1" | grep -F "${@:2}" -f <(tag_values confirms <<<"$1" | sed -E 's/(.{8}).*/"short_id":"\1"/')
 }
 
-# counting_snapshots: prints the lines of this machine's snapshots that count.
+# counting_snapshots: prints the lines of the snapshots that count.
 counting_snapshots() {
   local list
-  list=$(snapshot_lines --host "$MACHINE" --tag "$ENVIRONMENT" --tag "$UNCONFIRMED") || return
+  list=$(snapshot_lines --tag "$ENVIRONMENT" --tag "$UNCONFIRMED") || return
   grep -vxFf <(unconfirmed_lines "$list" --invert-match) <<<"$list" || true
 }
 

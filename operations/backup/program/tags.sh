@@ -26,7 +26,9 @@ lineage_tags() {
   [ ! -e "$marker" ] || printf ,marked
   [ ! -e "${2%/*}/pulumi-swarm.saved" ] || return 0
   list=$(counting_snapshots) || return
-  last=$(grep -F "\"volume:$1\"" <<<"$list" | grep -v '"recreated"' | tail -n 1)
+  # A replica that has just moved here has its last backup from another machine.
+  last=$(grep -F "\"volume:$1\"" <<<"$list" | grep -v '"recreated"' |
+    grep -Ff <(echo "\"hostname\":\"$MACHINE\"" && users_of "$1" | sed 's/.*/"live:&"/') | tail -n 1)
   has_lineage "$last" || return 0
   printf ',follows:%s' "$(field short_id <<<"$last")"
   time=$(date --utc --date="@$(($(date --date="$(field time <<<"$last")" +%s) + 1))" +%FT%TZ)

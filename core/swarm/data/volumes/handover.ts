@@ -2,7 +2,7 @@
  * Plans a "handover": after a move or a restore, another copy of a volume becomes the live one. Decides which services
  * stop, which follow to the new node, and which other volumes go along.
  */
-import type { ApiNode, ApiService, ServiceSpec } from '../../../docker/types';
+import type { ApiListedContainer, ApiNode, ApiService, ServiceSpec } from '../../../docker/types';
 import { type Step, StepError } from '../../../errors';
 import { lacksImageOf } from '../../missing-images';
 import { isNamed, nameOf, takesTasks } from '../../nodes';
@@ -105,6 +105,14 @@ function uses(spec: ServiceSpec, volume: string): boolean {
   if (!isFolder(volume)) return mounts(spec, volume);
   const mountsPart = mountsIn(spec).some(({ Source = '' }) => isWithin(Source, volume));
   return mountsPart || nodeStorageOf(spec).some((folder) => isWithin(volume, folder));
+}
+
+/** True if a container uses a volume or folder, in the same sense. A monitor that mounts `/` doesn't. */
+export function hasMounted({ Mounts }: ApiListedContainer, volume: string): boolean {
+  return (Mounts ?? []).some(({ Name, Source = '', RW }) => {
+    if (Name || !isFolder(volume)) return Name === volume;
+    return isWithin(Source, volume) || (RW && Source !== '/' && isWithin(volume, Source));
+  });
 }
 
 function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode): void {

@@ -70,6 +70,15 @@ describe('a volume that was created again', () => {
     expect(chosen()).toBe(root.newest().snapshot);
   });
 
+  it('is also left out on a node to which it has just moved, but not on a node of another replica', () => {
+    root.setUp({ name: 'node2' });
+    expect(backUp()).toContain('a restore still takes');
+    expect(chosen()).toBe(good.snapshot);
+    root.setUp({ name: 'node3' });
+    root.shell(`echo shop_database.2.${'t'.repeat(25)} >${VOLUME}/user`);
+    expect(backUp()).not.toContain('warning');
+  });
+
   it('counts once the user has agreed, and never ages the last earlier backup out', () => {
     root.shell(`touch ${VOLUME}/pulumi-swarm.live`);
     expect(backUp()).toContain('a restore now takes the new data');

@@ -5,6 +5,7 @@ import { listSnapshots } from '../../../../operations/backup/program';
 import { moveVolume } from '../../../../operations/volumes/move';
 import { restoreVolume } from '../../../../operations/volumes/restore';
 import type * as simulatedTime from '../../../support/simulated-time';
+import { ComposeContainer } from '../../../support/simulation/data/compose-container';
 import { BackupProgram } from '../../../support/simulation/machines/backup-program';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
@@ -45,7 +46,7 @@ describe('a service with a local volume', () => {
     );
   });
 
-  it('gets a folder back from its backup, also if the folder was deleted while it runs', async () => {
+  it('gets a folder back from its backup, also if the folder was deleted, once no other container uses it', async () => {
     const machine = app.scene.simulation.machine('n4');
     app.services.db = database({}, { volumes: ['/srv/letters:/letters'] });
     machine.files.write('/srv/letters/first', 'saved');
@@ -55,8 +56,15 @@ describe('a service with a local volume', () => {
     program.run(machine);
     const { ssh } = await app.volumeSwarm.connect(app.volumeSwarm.nodeNamed('n4', await app.look()));
     const snapshots = await listSnapshots(ssh, app.scene.context.signal);
+    const reader = new ComposeContainer(machine, 'old-web-1', [
+      { Type: 'bind', Source: '/srv/letters', Target: '/www', ReadOnly: true },
+    ]);
+    const restore = (): Promise<unknown> => restoreVolume(app.volumeSwarm, snapshots, { volume: '/srv/letters' });
+    await expect(restore()).rejects.toThrow('it is used by the container old-web-1');
+    expect(app.runsOn()).toEqual(['n4']);
+    reader.state = 'exited';
     machine.files.remove('/srv/letters');
-    await restoreVolume(app.volumeSwarm, snapshots, { volume: '/srv/letters' });
+    await restore();
     expect(app.scene.simulation.containerOf('app_db').read('/letters/first')).toBe('saved');
   });
 
