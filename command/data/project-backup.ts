@@ -7,7 +7,7 @@ import * as path from 'node:path';
 import { commandLine, page } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
-import { type StoredResource } from '../../core/state/exported';
+import { resourcesIn, type StoredResource } from '../../core/state/exported';
 import { sizeText } from '../../core/text/sizes';
 import { BACKUP_PROGRAM } from '../../operations/backup/program';
 import { runOnNode, textOf } from '../nodes/run-on';
@@ -53,7 +53,7 @@ export async function storeProject(
 /**
  * Hands the project to a node after an `up`, if the environment has backups. The node stores it in the background. A
  * failure is only a warning, as the release itself has succeeded.
- * @param decrypted resources whose secrets are known already, which saves a start of Pulumi
+ * @param decrypted resources of an export with secrets, which saves a start of Pulumi
  */
 export async function sendProject(
   running: RunningEnvironment,
@@ -64,7 +64,10 @@ export async function sendProject(
   if (nodes.length === 0) return;
   try {
     await screen.during('saving the project', async () => {
-      const password = passwordAmong(decrypted) ?? passwordAmong(resourcesOf(running)) ?? '';
+      const password =
+        passwordAmong(resourcesIn({ deployment: { resources: [...decrypted] } })) ??
+        passwordAmong(resourcesOf(running));
+      if (password === undefined) throw new Error('the state has no backup.password');
       const { archive } = archiveOf(running, password, MAX_BYTES_AFTER_UP);
       let cause = '';
       // Managers come first: the run has just used one, while a worker may be off.

@@ -133,8 +133,8 @@ export function describeObstacles(
       : `${files} has changed since the new image started`;
     facts.add(`${Name} keeps its new image, as the old one may no longer read its data: ${finding}`);
     names.add(Name);
-    const before = since ? ['--before', since.toISOString().replace(/\.\d+/, '')] : [];
-    const restore = commandLine('restore', environment, '--volume', place.source, ...before);
+    const before = since ? ` --before ${since.toISOString().replace(/\.\d+/, '')}` : '';
+    const restore = commandLine('restore', environment, '--volume', place.source) + before;
     restores.set(place.source, isTemplate(place) ? `restore ${files}` : restore);
   }
   const up = commandLine('up', environment);

@@ -43,6 +43,9 @@ sees_all_inventories() { [ -z "$REPOSITORY_FOLDER" ] || is_shared "$REPOSITORY_F
 unclaimed_volumes() {
   local current name
   current=$(inventories | latest_of_each_machine | started_after "$(earliest_start)") || return
+  # A node that is down saves nothing now, whatever it did some hours ago. Only a manager knows of it.
+  [ -z "$first" ] ||
+    current=$(grep -vFf <(docker node ls --format '{{.ID}} {{.Status}}' | sed -n 's/\(.*\) Down$/"node:\1"/p') <<<"$current")
   for name; do
     [[ $current != *"\"has:$name\""* ]] || continue
     if is_among "$name" "${unmounted[@]}" || [[ $current != *"\"unmounted:$name\""* ]]; then echo "$name"; fi

@@ -52,8 +52,12 @@ download() {
   fi
 }
 
-# download_once SNAPSHOT SOURCE STAGE
-download_once() { [ -e "$record.fetched" ] || { download "$@" && note_step "$record.fetched" "$3"; }; }
+# fetch_into SNAPSHOT SOURCE STAGE PREFIX: downloads a snapshot, unless this restore has done so. Also frees the space that an
+# abandoned restore of it has taken, in a folder whose path has a key after PREFIX. A key begins with a year.
+fetch_into() {
+  [ -d "$3" ] || rm -rf "$record.fetched" "$4"2???????T?????????Z-"${1:0:8}"
+  [ -e "$record.fetched" ] || { download "${@:1:3}" && note_step "$record.fetched" "$3"; }
+}
 
 # has_files FOLDER: also true if it can't be listed, as files that may be there must not be replaced without a copy.
 has_files() { [ -e "$1" ] && [ -n "$(ls -A --ignore=lost+found --ignore=.restore "$1" 2>/dev/null || echo unknown)" ]; }
@@ -156,7 +160,7 @@ fetch_folder() {
   stage=$disk/.restore-$key
   if mountpoint --quiet "$target" && ! has_files "$target"; then stage=$target/.restore; fi
   stage=$(remember stage "$stage") || exit
-  [ -e "$record" ] || download_once "$2" "$3" "$stage"
+  [ -e "$record" ] || fetch_into "$2" "$3" "$stage" "$disk/.restore-"
 }
 
 place_folder() {
@@ -192,9 +196,7 @@ fetch_volume() {
   begin_restore "$1" "$2"
   stage=$(volume_stage) || exit
   [ ! -e "$record" ] || return 0
-  # Also frees the space that an abandoned restore of this snapshot has taken; its key begins with a year.
-  [ -d "$stage" ] || rm -rf "$record.fetched" "${stage%/*}"/2???????T?????????Z-"${2:0:8}"
-  download_once "$2" "$3" "$stage"
+  fetch_into "$2" "$3" "$stage" "${stage%/*}/"
 }
 
 place_volume() {

@@ -107,13 +107,13 @@ describe('backups of a folder and a share', () => {
     await environment.command('backup');
     expect(await reports()).toHaveLength(1);
     await machines.off(2);
-    await backUp(1);
+    const state = (): Promise<string[]> => machines.run(1, "docker node inspect --format '{{.Status.State}}' node2");
+    expect(await lasting(async () => missing(['down'], await state()))).toEqual([]);
+    expect(await backUp(1)).toContain(`folder ${LETTERS}: failed: no node has saved it`);
     expect(await reports()).toEqual([]);
   });
 
   it('restore the folder of the lost node on another one, where its service then stays', async () => {
-    const state = (): Promise<string[]> => machines.run(1, "docker node inspect --format '{{.Status.State}}' node2");
-    expect(await lasting(async () => missing(['down'], await state()))).toEqual([]);
     await environment.command('restore', '--volume', LETTERS, '--node', 'node1');
     expect(await machines.run(1, `${APP} cat /letters/first`)).toEqual(['saved']);
     await machines.boot(2);

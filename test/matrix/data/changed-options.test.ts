@@ -7,7 +7,7 @@ import { LabMachines } from '../../support/existing';
 import { PLAIN_UP, PostgresProject, UP } from '../../support/labs/postgres-project';
 import { labImage } from '../../support/labs/stack-trial';
 
-const SUBNET = '10.167.0';
+const SUBNET = '10.124.0';
 const SITE = '127.167.0.11';
 const DRIFT = 'npx pulumi-swarm drift';
 

@@ -3,8 +3,11 @@
  * before has ended. test/matrix/data/backup.test.ts has real machines and data.
  * @steps
  */
-import { rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { DECRYPT_PROJECT } from '../../../operations/backup/keys';
 import { type Environment } from '../../support/environment';
 import { projectRoot } from '../../support/plugin';
 import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
@@ -22,6 +25,17 @@ let environment: Environment;
 /** Finished steps of restores, and requests that form a swarm or start services, in order. */
 const events: string[] = [];
 
+const configuration = (nodes: ReadonlyMap<string, SimulatedNode>): object => ({
+  ...simulatedEnvironment(lan.machines, key.path, nodes),
+  stacks: { shop: { compose: 'test/support/compose/shop.yaml' } },
+  backup: {
+    repository: 'rest:http://127.0.0.1/backups',
+    password: 'open sesame',
+    volumes: { shop_data: {} },
+    folders: { '/srv/photos': { nodes: ['n2'] } },
+  },
+});
+
 beforeAll(async () => {
   // Both are of the worker, for which a swarm doesn't wait otherwise.
   const snapshots = [
@@ -33,16 +47,7 @@ beforeAll(async () => {
   for (const request of ['exec place_folder', 'exec place_volume', 'POST /swarm/init', 'POST /services/create']) {
     simulation.faults.add({ request, when: 'after', times: Infinity, happens: () => void events.push(request) });
   }
-  environment = await createEnvironment(NAME, {
-    ...simulatedEnvironment(lan.machines, key.path, NODES),
-    stacks: { shop: { compose: 'test/support/compose/shop.yaml' } },
-    backup: {
-      repository: 'rest:http://127.0.0.1/backups',
-      password: 'open sesame',
-      volumes: { shop_data: {} },
-      folders: { '/srv/photos': { nodes: ['n2'] } },
-    },
-  });
+  environment = await createEnvironment(NAME, configuration(NODES));
 });
 afterAll(() => {
   rmSync(path.join(projectRoot, '.state', `before-restore-${NAME}.json`), { force: true });
@@ -78,4 +83,29 @@ it('is refused while the swarm only waits for its unlock key', async () => {
     jest.spyOn(machine, 'info').mockReturnValue({ ...info, Swarm: { ...info.Swarm, LocalNodeState: 'locked' } });
   }
   await expect(environment.command('restore')).rejects.toThrow(`the swarm of ${NAME} still exists: n1, n2 are in it`);
+});
+
+it('`up` sends the project to a node when it has changed something, encrypted with the password', async () => {
+  const archives: (Buffer | undefined)[] = [];
+  for (const machine of simulation.machines) {
+    machine.scripts.push({
+      name: 'receive_project',
+      matches: (command) => command.includes('receive_project'),
+      run: (_machine, _stdin, _command, input) => {
+        archives.push(input);
+        return '';
+      },
+    });
+  }
+  await environment.command('up');
+  expect(archives).toEqual([]);
+  environment.configure(configuration(new Map([...NODES, ['n2', { role: 'worker', labels: { rack: 'upper' } }]])));
+  await environment.command('up');
+  expect(archives).toHaveLength(1);
+  const cwd = mkdtempSync(path.join(tmpdir(), 'found-'));
+  const script = `tar xz && ${DECRYPT_PROJECT} && cat .state/copy/${NAME}.json`;
+  const env = { ...process.env, RESTIC_PASSWORD: 'open sesame' };
+  const state = spawnSync('sh', ['-c', script], { cwd, env, input: archives[0], encoding: 'utf8' }).stdout;
+  rmSync(cwd, { recursive: true });
+  expect(state).toContain('"rack": "upper"');
 });

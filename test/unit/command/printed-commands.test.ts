@@ -44,7 +44,9 @@ function objection(words: readonly string[], mayBeIncomplete: boolean): string |
 
 function refused(file: string, text: string): string[] {
   return commandLinesIn(text).flatMap(({ words, isName }) => {
-    const message = objection(words, isName);
+    // `x` stands for any value that a message fills in, also for a time.
+    const filled = words.map((word, index) => (word === 'x' && words[index - 1] === '--before' ? '2026-12-20' : word));
+    const message = objection(filled, isName);
     return message === undefined ? [] : [`${file}: ${words.join(' ')}: ${message}`];
   });
 }

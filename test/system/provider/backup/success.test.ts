@@ -16,6 +16,7 @@ function backUp(node: 'manager' | 'worker'): string[] {
       *Swarm.Nodes*) echo ${node}-id:2; exit ;;
       *Swarm.NodeID*) echo ${node}-id; exit ;;
       'node ls --filter'*) echo Ready manager-id Leader; exit ;;
+      'node ls --format'*) cat $LOG/down 2>/dev/null; exit ;;
       'volume ls'*) [ ${node} = worker ] || exit 0 ;;
     esac
     ${docker}`,
@@ -30,6 +31,9 @@ function backUp(node: 'manager' | 'worker'): string[] {
 
 beforeEach(() => {
   root = new BackupRoot();
+  // The nodes share their repository by NFS.
+  const findmnt = root.shell('command -v findmnt');
+  root.install('findmnt', `case "$*" in *FSTYPE*/repository) echo nfs4 ;; *) exec ${findmnt} "$@" ;; esac`);
   root.shell(`cd /var/lib; mkdir -p pulumi-swarm/{backup,stack-volumes}
     printf '%s\\n' 'save shop_database' 'require shop_database' >pulumi-swarm/stack-volumes/shop
     echo shop_database >docker/service-volumes
@@ -44,10 +48,12 @@ it('the node that finishes last reports success, once for each round of backups'
   expect([backUp('manager'), backUp('worker')]).toEqual([[], ['home, worker: backup complete on all nodes']]);
 });
 
-it('no node reports success while the node with the data is down, although its last backup is recent', () => {
+it('no node reports success while the node with the data is down, although its last backup is recent, and the manager fails', () => {
   backUp('worker');
   backUp('manager');
-  expect([backUp('manager'), backUp('manager')]).toEqual([[], []]);
+  expect(backUp('manager')).toEqual([]);
+  root.shell('echo worker-id Down >$LOG/down');
+  expect(backUp('manager')).toEqual(['home, manager: backup failed']);
 });
 
 it('no node reports success if the node with the data has failed', () => {
