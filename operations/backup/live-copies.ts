@@ -98,6 +98,17 @@ export function recreationWarning(
   return `later backups are left out, as the volume was removed and created again; for the newest, add ${option(newest)}`;
 }
 
+/** Returns a warning if the chosen backup has no files, with the `--before` option for the last one that had some. */
+export function emptinessWarning(
+  { name, time, isEmpty }: Restoration,
+  snapshots: readonly Snapshot[],
+): string | undefined {
+  if (!isEmpty) return undefined;
+  const withFiles = snapshots.filter(({ bytes }) => bytes !== 0);
+  const earlier = liveBackupsOf(withFiles, name, time).at(-1);
+  return earlier && `this backup has no files; for the last one that has, add --before ${formatTime(earlier.time)}`;
+}
+
 /**
  * Chooses the backup of a volume whose files are on a server, which several machines back up. Takes the last backup of
  * a machine that ran a container on the volume, as only that machine paused the container and ran the hooks. If the

@@ -17,7 +17,7 @@ import { passwordsChangedSince } from '../../core/swarm/releases/passwords';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { imageOf, stackOf } from '../../core/swarm/specs';
 import { nearest } from '../../core/text/suggest';
-import { backupFor, recreationWarning } from '../backup/live-copies';
+import { backupFor, emptinessWarning, recreationWarning } from '../backup/live-copies';
 import { formatAge, tagValues, writersOf } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
 import { NodeReader } from '../data/reader';
@@ -159,7 +159,7 @@ async function warnOfPasswords(
 }
 
 /**
- * Warns if the volume was created again around the backup, and if a service runs another image than the one that wrote
+ * Warns if the volume was created again or emptied before the backup, and if a service runs another image than the one that wrote
  * the backup. A restore doesn't change images; only a release does.
  */
 function warningsOn(backup: Restoration, snapshots: readonly Snapshot[], { stopping }: Handover): string[] {
@@ -169,7 +169,7 @@ function warningsOn(backup: Restoration, snapshots: readonly Snapshot[], { stopp
     if (!former || !hasDigest(former) || former === imageOf(Spec)) return [];
     return `${Spec.Name} runs another image than the one that wrote this backup; if it can't read the data, release it with \`image: ${former}\``;
   });
-  return [recreationWarning(backup, snapshots) ?? [], images].flat();
+  return [recreationWarning(backup, snapshots) ?? emptinessWarning(backup, snapshots) ?? [], images].flat();
 }
 
 /** Chooses the node to restore on, and the services that stop or move. @throws StepError if there is no such node */

@@ -30,7 +30,7 @@ read_until_consistent() {
     # On a share, this would look like a write to the other machines, which read it at the same time.
     if [ "$pause" != no ] && ! is_shared "$folder"; then read_changes_again; fi
   done
-  stop "it changed during each of $MAX_READS reads: $objection" \
+  stop "it was disturbed in each of $MAX_READS reads: $objection" \
     "stop whatever else writes to it, or set $(decoded "$name"): { pause: false } under backup.volumes to save it as it is"
 }
 
@@ -58,8 +58,11 @@ snapshot_volume() {
 
 # objection_to_read: prints why the last snapshot doesn't count; nothing if it does.
 objection_to_read() {
-  local paths
+  local paths twice
   if ! has_stayed_mounted; then echo 'it was unmounted' && return; fi
+  # After a `docker restart` of a task, two servers damage the files of a database, even if both are paused.
+  twice=$(tr , '\n' <<<"$usage" | sed -n 's/^live://p' | sort | uniq --repeated | head -n 1)
+  if [ "$pause" = yes ] && [ -n "$twice" ]; then echo "two containers of $twice ran on it" && return; fi
   if [ "$pause" = no ] || is_unchanged; then return 0; fi
   if may_gain_and_lose_files; then paths=$(rewritten_paths) || return; else paths=$(changed_paths) || return; fi
   [ -z "$paths" ] || echo "${paths%%$'\n'*} was written to"

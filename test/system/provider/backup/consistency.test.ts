@@ -73,10 +73,17 @@ it('a writer that no pause stops fails the backup, which names the file and keep
   root.writeDuringReads(COMMIT, `case "$*" in backup*--exclude-file*) ${root.restic} "$@"; ${COMMIT}; exit ;; esac`);
   const { status, stdout } = root.program('run');
   expect(status).toBe(1);
-  expect(stdout).toContain(`failed: it changed during each of 5 reads: ${DATA}/table was written to; fix: `);
+  expect(stdout).toContain(`failed: it was disturbed in each of 5 reads: ${DATA}/table was written to; fix: `);
   expect(root.snapshots()).toEqual(good);
   root.setUp({ volumes: { shop_database: { pause: false } } });
   expect(root.shell('swarm-backup run')).toContain('saved');
+});
+
+it('no snapshot of a database counts while an ended task runs beside its successor', () => {
+  root.setUp({ volumes: { shop_database: { pause: true } } });
+  root.shell(`echo shop_database.1.${'s'.repeat(25)} >>${VOLUME}/user`);
+  expect(root.program('run').stdout).toContain('two containers of shop_database.1 ran on it');
+  expect(root.snapshots()).toEqual([]);
 });
 
 it('a snapshot does not count if the backup is killed before it has checked the files', () => {

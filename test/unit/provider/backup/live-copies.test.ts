@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { backupList } from '../../../../operations/backup/list';
-import { liveBackupsOf } from '../../../../operations/backup/live-copies';
+import { emptinessWarning, liveBackupsOf } from '../../../../operations/backup/live-copies';
 import { upgradeTags } from '../../../../operations/backup/old-formats/snapshots';
 import { formatTime, type Snapshot } from '../../../../operations/backup/snapshots';
 import { mismatchOf, planRestore, wantedOf } from '../../../../provider/resources/backup/restore-plan';
@@ -126,4 +126,19 @@ describe('the restore of an environment', () => {
   it('is refused if only the node of an old copy is left', () => {
     expect(mismatchOf(MOVED, new Set(['a']), declared)?.cause).toContain('the volume db was backed up on b, but');
   });
+});
+
+it('a restore of an empty backup names the last one with files', () => {
+  const snapshots = [5, 7, 0, 0].map((bytes, day) => ({
+    id: String(day),
+    time: `2026-12-2${day}T03:00:00Z`,
+    hostname: 'node1',
+    tags: ['volume:/srv/letters', 'live:shop_web.1'],
+    paths: ['/srv/letters'],
+    bytes,
+  }));
+  const warningsFor = (before?: Date): unknown[] =>
+    liveBackupsOf(snapshots, '/srv/letters', before).map((backup) => emptinessWarning(backup, snapshots));
+  expect(warningsFor()).toEqual([expect.stringContaining('--before 2026-12-21T03:00:00Z')]);
+  expect(warningsFor(new Date('2026-12-21T03:00:00Z'))).toEqual([undefined]);
 });
