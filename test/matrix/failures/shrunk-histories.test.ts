@@ -71,6 +71,11 @@ it.each([
   ['a restart doesn’t start a database beside that of compose', '1+0: compose-up owner writable, restart db'],
   ['a preview doesn’t get the owner’s volume', '1+0: preview-up owner'],
   ['a preview doesn’t get the volume that a guest has left', '1+0: guest-up, guest-down, preview-up guest'],
+  ['a refused restore leaves the database running', '1+0: night, compose-up owner read-only, restore owner'],
+  [
+    'a restore skips the backup of a volume that was lost after a move',
+    '1+1: night, restore owner node2, prune-volumes db-restarted, night, restore owner',
+  ],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });

@@ -100,10 +100,10 @@ class Player {
     await this.world.switchOn(this.now.files.nodes.map(({ name }) => name));
     await this.world.push('push-0');
     if (this.now.database.layout === 'compose') await this.comeFromCompose();
-    await this.compose.withFix(() => this.up([]));
+    else await this.up([]);
   }
 
-  /** Lets docker compose create the database's volume on the last node, with a row. */
+  /** Lets docker compose create the database's volume on the last node, with a row, and follows the fix of the first `up`. */
   private async comeFromCompose(): Promise<void> {
     const { name: node } = required(this.now.files.nodes.at(-1));
     await this.compose.start(
@@ -111,6 +111,8 @@ class Player {
       this.rules.rows.add(),
     );
     await this.observe('world');
+    // import.md: lab machines get new settings for Docker, and its restart needs an agreement while a container runs.
+    await this.compose.withFix(() => this.up([], { variables: { [TAKE_OVER]: ENVIRONMENT } }));
   }
 
   async take(step: Step): Promise<void> {

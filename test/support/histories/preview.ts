@@ -2,7 +2,6 @@
  * Plays the steps of a preview: a temporary guest with a database, whose volume may have the name of the owner's or the
  * guest's. It may touch no rows but its own, and has to take its volume with it.
  */
-import { isRefusedForCompose } from './compose';
 import { nameOf, nodesOf, takesTasks } from './differences';
 import { newService, newStack, PREVIEW, PREVIEW_SERVICE, PREVIEW_STACKS, type Stack } from './files';
 import { changedServices, partOf, type Run } from './holders';
@@ -95,15 +94,13 @@ export class Preview {
     const name = PREVIEW_STACKS[whose as keyof typeof PREVIEW_STACKS];
     const database = newService('db', { name: PREVIEW_SERVICE, variable: this.now.fresh('value') });
     this.stack = { ...newStack(PREVIEW, [database]), name, volume: undefined, database: { layout: 'plain' } };
-    const before = this.seen;
     const obstacle = this.obstacle(name);
     this.isListed = true;
-    const { status, wasKilled, text } = await this.run([this.stack], 'up', ['--yes'], { killAt });
+    const { status, wasKilled } = await this.run([this.stack], 'up', ['--yes'], { killAt });
     if (wasKilled) return;
     if (status !== 0) {
-      if (obstacle === undefined && !isRefusedForCompose(text, before))
-        throw new Violation(5, 'a valid release of the preview has failed');
-      if (obstacle !== undefined) this.note(obstacle);
+      if (obstacle === undefined) throw new Violation(5, 'a valid release of the preview has failed');
+      this.note(obstacle);
       return;
     }
     const isRunning = this.view.containers.some(({ variable }) => variable === database.variable);
@@ -117,7 +114,7 @@ export class Preview {
     const stacks = this.stack ? [this.stack] : [];
     const { status, text } = await (command === 'down' ? this.run(stacks, 'down', ['--yes']) : this.removeAsOwner());
     if (!hadQuorum) throw new EarlyEnd('the preview couldn’t be removed without quorum');
-    const isUnknown = command === 'guests remove' && /has no guest|no such guest/.test(text);
+    const isUnknown = command === 'guests remove' && text.includes(' has no guest ');
     if (status !== 0 && !isUnknown && this.now.off.size === 0)
       throw new Violation(5, `the preview’s ${command} has failed`);
     const reached = nodesOf(this.seen)

@@ -461,7 +461,7 @@ const GUEST_COMMANDS: typeof EDITS = {
   },
   'preview-down': PREVIEW_REMOVAL,
   // The owner runs `guests remove`.
-  'preview-remove': { ...PREVIEW_REMOVAL, weight: 3 },
+  'preview-remove': PREVIEW_REMOVAL,
 };
 
 const inGroup = (group: Kind['group'], kinds: typeof EDITS): [string, Kind][] =>

@@ -100,13 +100,9 @@ export class BackupProgram {
 
   /** Returns the files of a machine's last backup of a volume or folder. */
   lastSaved(machine: SimulatedMachine, place: string): Folder | undefined {
-    return this.backupsOf(machine, place).at(-1)?.files;
-  }
-
-  private backupsOf(machine: SimulatedMachine, place: string): Saved[] {
-    return this.repository.filter(
+    return this.repository.findLast(
       ({ hostname, tags }) => hostname === machine.hostname && tags.includes(`volume:${place}`),
-    );
+    )?.files;
   }
 
   private stateOf(machine: SimulatedMachine): string {
@@ -161,7 +157,10 @@ export class BackupProgram {
   private lineageTags(machine: SimulatedMachine, volume: string): string[] {
     const isMarked = machine.files.find(besideVolume(volume, MARKER)) !== undefined;
     const tags = isMarked ? ['marked'] : [];
-    const last = this.backupsOf(machine, volume).findLast((one) => !one.tags.includes('recreated'));
+    const live = usersOf(machine, volume).map((user) => `live:${user}`);
+    const last = this.repository
+      .filter((one) => one.tags.includes(`volume:${volume}`) && !one.tags.includes('recreated'))
+      .findLast((one) => one.hostname === machine.hostname || one.tags.some((tag) => live.includes(tag)));
     if (!last || machine.files.find(besideVolume(volume, LINEAGE))) return tags;
     tags.push(`follows:${last.id.slice(0, 8)}`);
     if (last.tags.includes('marked') && !isMarked) tags.push('recreated');
