@@ -157,6 +157,8 @@ run() {
 
 # resume: runs whenever the service has ended. If it was stopped, killed or has timed out, that is a failed backup.
 resume() {
+  # See save_swarm.
+  [ ! -e "$state/running" ] || systemctl kill --kill-who=main --signal=CONT docker 2>/dev/null
   clean_up
   [ -e "$state/running" ] || return 0
   add_failure backup "it was ended before it was complete${SERVICE_RESULT:+ ($SERVICE_RESULT)}"

@@ -36,6 +36,7 @@ const SERVICE = `# Written by Pulumi.
 Description=Back up volumes and folders
 Wants=network-online.target
 After=network-online.target docker.service
+OnFailure=swarm-backup-resume.service
 
 [Service]
 Type=oneshot
@@ -44,6 +45,19 @@ ExecStopPost=${BACKUP_PROGRAM} resume
 TimeoutStartSec=23h
 Nice=10
 IOSchedulingClass=idle`;
+
+/**
+ * Does the work of `ExecStopPost` if that couldn't. After a kill of the service's whole cgroup, as by `systemctl kill
+ * --signal=KILL`, Linux 6.12 also kills that command, and containers would stay paused.
+ */
+const RESUME_SERVICE = `# Written by Pulumi.
+[Unit]
+Description=Let containers go on after a killed backup
+Before=swarm-backup.service
+
+[Service]
+Type=oneshot
+ExecStart=-${BACKUP_PROGRAM} resume`;
 
 const timer = (schedule: string): string => `# Written by Pulumi.
 [Unit]
@@ -103,6 +117,7 @@ function filesOf(inputs: MachineSettings): Record<string, string> {
     PROGRAM: PROGRAM_TEXT,
     SETTINGS: settingsFile(inputs, schedule),
     SERVICE,
+    RESUME_SERVICE,
     TIMER: timer(schedule),
     SSH_KEY: (inputs.privateKey ?? '').trimEnd(),
     SSH_HOST_KEY: inputs.hostKey ?? '',

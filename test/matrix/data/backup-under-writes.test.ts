@@ -14,6 +14,7 @@ import { lasting } from '../../support/reliability';
 const BACKUPS = 20;
 const SEED = Number(process.env.SEED ?? Date.now() % 1_000_000);
 const STATE = '/var/lib/pulumi-swarm/backup';
+const BACK_UP = `systemctl start swarm-backup; while [ -e ${STATE}/running ]; do sleep 1; done; cat ${STATE}/result`;
 
 const SCHEMA = `CREATE EXTENSION amcheck;
   CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL, pad text);
@@ -81,7 +82,9 @@ describe(`backups of PostgreSQL under writes (SEED=${SEED})`, () => {
   it.each(KINDS.map((kind, index) => [index + 1, kind] as const))('%d: %s', async (number, kind) => {
     const [{ moment, delayMilliseconds } = {}] = await fc.sample(MOMENT, { seed: SEED + number, numRuns: 1 });
     const before = await payments();
-    const backup = machines.shell.run(machines.get(1), `systemctl start swarm-backup; cat ${STATE}/result`, 900);
+    // A killed backup leaves this file, which says below that the next one has begun to read.
+    await machines.run(1, `rm -f ${STATE}/lists/before`);
+    const backup = machines.shell.run(machines.get(1), BACK_UP, 900);
     // Pulumi needs about as long to reach the service as the backup to reach its pause.
     const sign = moment === 'pause' && kind !== 'release' ? `${STATE}/paused` : `${STATE}/lists/before`;
     await machines.run(1, `timeout 110 sh -c 'until [ -e ${sign} ]; do sleep 0.2; done'`);
@@ -112,7 +115,7 @@ describe(`backups of PostgreSQL under writes (SEED=${SEED})`, () => {
             ${labImage('postgres:17')} >/dev/null
           timeout 180 sh -c 'until docker exec check pg_isready --quiet; do sleep 1; done' || docker logs check 2>&1
           docker exec check psql --username postgres -qAt --command '${INVARIANTS}'
-          docker exec check pg_amcheck --username postgres --heapallindexed --parent-check 2>&1 || echo damaged
+          docker exec check pg_amcheck --username postgres --heapallindexed --parent-check postgres 2>&1 || echo damaged
           docker rm --force --volumes check >/dev/null`,
       );
       process.stderr.write(`  ${id}: ${invariants}\n`);

@@ -71,6 +71,7 @@ it.each([
   ['a restart doesn’t start a database beside that of compose', '1+0: compose-up owner writable, restart db'],
   ['a preview doesn’t get the owner’s volume', '1+0: preview-up owner'],
   ['a preview doesn’t get the volume that a guest has left', '1+0: guest-up, guest-down, preview-up guest'],
+  ['a folder is restored beside a container with a tmpfs', '1+1 folder: night, restore owner node2'],
   ['a refused restore leaves the database running', '1+0: night, compose-up owner read-only, restore owner'],
   [
     'a restore skips the backup of a volume that was lost after a move',

@@ -111,7 +111,9 @@ function uses(spec: ServiceSpec, volume: string): boolean {
 export function hasMounted({ Mounts }: ApiListedContainer, volume: string): boolean {
   return (Mounts ?? []).some(({ Name, Source = '', RW }) => {
     if (Name || !isFolder(volume)) return Name === volume;
-    return isWithin(Source, volume) || (RW && Source !== '/' && isWithin(volume, Source));
+    // A tmpfs has no source.
+    if (Source === '' || Source === '/') return false;
+    return isWithin(Source, volume) || (RW && isWithin(volume, Source));
   });
 }
 

@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-# Installs the program that makes backups, with its settings, and a timer. PROGRAM, SERVICE, TIMER: contents of their files.
+# Installs the program that makes backups, with its settings, and a timer. PROGRAM, SERVICE, RESUME_SERVICE, TIMER:
+# contents of their files.
 begin 'set up backups'
 write_settings "$folder"
 printf '%s\n' "$PROGRAM" | install_file "$program"
 chmod 755 "$program"
 printf '%s\n' "$SERVICE" | install_file "$units/swarm-backup.service"
+printf '%s\n' "$RESUME_SERVICE" | install_file "$units/swarm-backup-resume.service"
 printf '%s\n' "$TIMER" | install_file "$units/swarm-backup.timer"
 systemctl daemon-reload
 systemctl enable --quiet swarm-backup.timer

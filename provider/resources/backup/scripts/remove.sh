@@ -5,7 +5,7 @@ begin 'end the schedule of backups'
 if [ ! -e "$folder/settings" ] || [ "$(. "$folder/settings" && printf %s "$MACHINE")" = "$MACHINE" ]; then
   if [ -e "$units/swarm-backup.timer" ]; then
     systemctl disable --quiet --now swarm-backup.timer
-    rm -f "$units"/swarm-backup.{timer,service}
+    rm -f "$units"/swarm-backup{.timer,.service,-resume.service}
     systemctl daemon-reload
   fi
   rm -rf "$folder" "$program" /var/lib/pulumi-swarm/backup/{due,result,running,noted,fingerprints,saved-unused,project.tar*}
