@@ -133,8 +133,7 @@ describe(`backups of PostgreSQL under writes (SEED=${SEED})`, () => {
       fsfreeze --freeze /srv/backups; sleep 40
       docker ps --filter name=pg_db --format '{{.State}}'
       fsfreeze --unfreeze /srv/backups
-      while [ -e ${STATE}/running ]; do sleep 1; done; grep pg_data ${STATE}/result
-      docker service scale --detach pg_writer=0 >/dev/null`,
+      while [ -e ${STATE}/running ]; do sleep 1; done; grep pg_data ${STATE}/result`,
       600,
     );
     expect(lines).toMatch(/^running\nvolume pg_data: failed: .* pause of 30 s/);
