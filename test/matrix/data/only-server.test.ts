@@ -142,6 +142,9 @@ it('with the project, every command on a reinstalled server leads to a restore o
 it('a long pause restarts a web service whose health check asks the database, but not with the printed line', async () => {
   const slow = '#!/bin/sh\n[ "$1" != unpause ] || sleep 20\nexec /usr/bin/docker "$@"';
   await machines.run(1, `echo '${slow}' | install /dev/stdin /usr/local/bin/docker`);
+  // Only a volume that keeps changing is paused.
+  const write = 'while sleep 0.2; do echo >>$PGDATA/busy; done';
+  await machines.run(1, `docker exec --detach $(docker ps --quiet --filter name=shop_db) sh -c '${write}'`);
   // The printed line allows for a pause of this length, which covers the 20 s and restic's own time.
   project.set(['backup', 'pauseSeconds'], 120);
   const restartsInBackup = async (): Promise<boolean> => {
