@@ -30,7 +30,11 @@ export function addRestore(program: Command): void {
       'only use backups made before this time, such as 2026-12-20 or 2026-12-20T03:00Z',
       timeOf,
     )
-    .option('--volume <name>', 'restore only this volume or mounted folder, on the running swarm; what it replaces is kept', onlyVolume)
+    .option(
+      '--volume <name>',
+      'restore only this volume or mounted folder, on the running swarm; what it replaces is kept',
+      onlyVolume,
+    )
     .option('--node <name>', 'with --volume: restore it on this node, and take its services there')
     .option('--from <name>', 'with --volume: use the backup of this node, not that of the copy that was live')
     .addOption(verboseOption())
