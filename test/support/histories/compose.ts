@@ -73,7 +73,7 @@ function writesTo(mounts: readonly ComposeMount[], node?: string, place?: string
   return mounts.some((mount) => mount.node === node && mount.place === place && !mount.isReadOnly);
 }
 
-/** True if a command has named the container of compose, and that one can indeed write. */
+/** True if a command has named the container of compose, and that container can write. */
 export function isRefusedForCompose(text: string, { composeMounts }: Observation): boolean {
   return FIX.test(text) && composeMounts.some(({ isReadOnly }) => !isReadOnly);
 }

@@ -170,7 +170,7 @@ function renameFix({ key, name }: DeclaredVolume): string {
   return `take the change back; or copy the files to the new storage, and write \`name: ${name}-2\` under volumes.${key}`;
 }
 
-export function isOfTask({ Labels }: ApiListedContainer): boolean {
+export function isOfTask({ Labels }: Pick<ApiListedContainer, 'Labels'>): boolean {
   return Labels?.['com.docker.swarm.task.id'] !== undefined;
 }
 

@@ -6,6 +6,7 @@ import { refusal } from './handover';
 import { mounts } from './local';
 import { liveNodes, nodesText, nodesWithDataOf } from './location';
 import { replicasBeforeStop } from './marks';
+import { isOfTask } from './options';
 
 export interface RemovalChoice {
   volume: string;
@@ -63,5 +64,5 @@ export function assertSettled(volume: string, { services }: SwarmSnapshot): void
 
 /** True for the container of a task that has ended. Swarm keeps it for its log, and never starts it again. */
 export function isEndedTask({ State, Labels }: Pick<ApiListedContainer, 'State' | 'Labels'>): boolean {
-  return ['exited', 'dead'].includes(State) && Labels?.['com.docker.swarm.task.id'] !== undefined;
+  return ['exited', 'dead'].includes(State) && isOfTask({ Labels });
 }
