@@ -19,14 +19,14 @@ first_processor() {
 }
 
 balance_up() {
-  is_running "$LAB_DIR/balance" || start_process "$LAB_DIR/balance" "$LAB_DIR/balance.log" "$LAB_HOME/balance" "$MACHINES_DIR"
+  is_running "$LAB_DIR/balance" || start_process "$LAB_DIR/balance" "$LAB_DIR/balance.log" "$LAB_HOME/balance" "$LAB_DIR"
 }
 
-# machine_sessions FOLDER: prints "machine SESSION PROCESSOR" for each running machine of the lab. Boards are left out,
-# as they use several processors.
+# machine_sessions FOLDER: prints "machine SESSION PROCESSOR" for each running machine of the labs in FOLDER. Boards are
+# left out, as they use several processors.
 machine_sessions() {
   local file session state
-  for file in "$1"/*/kernel/pid; do
+  for file in "$1"/*/machines/*/kernel/pid; do
     { read -r session <"$file" && [ "/proc/$session/cwd" -ef "${file%/kernel/pid}" ] &&
       read -r state <"/proc/$session/stat"; } 2>/dev/null || continue
     read -ra state <<<"${state##*) }"
