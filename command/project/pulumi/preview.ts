@@ -10,7 +10,7 @@ import { type Planned, plannedIn, type PreviewStep } from './steps';
 export const PREVIEW_OPTIONS = ['--show-sames', '--show-replacement-steps', '--json'];
 
 /** Options of a run that its preview rejects, or that would change the format of its output. */
-const NOT_FOR_PREVIEW = /^(-f|-y|--(skip-preview|continue-on-error|strict|diff|yes)(=.*)?)$/;
+const NOT_FOR_PREVIEW = /^(-f|-y|--(skip-preview|continue-on-error|strict|diff|yes|event-log)(=.*)?)$/;
 
 export interface Preview {
   resources: Planned[];
@@ -43,7 +43,7 @@ export async function previewWithNotes(
   operation: 'up' | 'destroy' = 'up',
 ): Promise<Preview | undefined> {
   const command = operation === 'up' ? ['preview'] : ['destroy', '--preview-only'];
-  const passed = options.filter((option) => !NOT_FOR_PREVIEW.test(option));
+  const passed = options.filter((option, index) => !NOT_FOR_PREVIEW.test(option) && options[index - 1] !== '--event-log');
   const { status, stdout, stderr } = await project.awaitPulumi([
     ...command,
     '--stack',
