@@ -7,6 +7,8 @@ begin 'set up the disk for Docker'
 volume=/dev/pulumi_swarm/docker
 containerd=/var/lib/containerd
 disk=$(readlink -f "$DOCKER_DISK")
+# Otherwise, each command of LVM warns of a file that sshd leaves open, and these warnings hide the cause of a failure.
+export LVM_SUPPRESS_FD_WARNINGS=1
 
 # first_data DISK: prints the first position with data among 64 samples of 1 MiB, evenly spread over the disk.
 first_data() {
@@ -113,6 +115,6 @@ if mountpoint -q "$containerd" || is_empty "$containerd"; then
   mount_for containerd "$DOCKER_DISK_MOUNT/containerd-root" "$containerd" none bind
 fi
 case $DOCKER_DISK_FILESYSTEM in
-  ext4) resize2fs "$volume" >/dev/null 2>&1 ;;
+  ext4) resize2fs "$volume" >/dev/null ;;
   xfs) xfs_growfs "$DOCKER_DISK_MOUNT" >/dev/null ;;
 esac
