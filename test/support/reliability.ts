@@ -64,19 +64,3 @@ export function describeEnd({ succeeded, text }: Pick<Outcome, 'succeeded' | 'te
   const causes = new Set(errors.filter((line) => !NO_CAUSE.includes(line)).map(shortened));
   return `failed with “${[...causes].join('”, “') || 'no message'}”`;
 }
-
-/** Returns the remaining problems after `seconds`, or an empty list as soon as there are none. */
-export async function lasting(amiss: () => Promise<string[]>, seconds = 180): Promise<string[]> {
-  const deadline = Date.now() + seconds * 1000;
-  for (;;) {
-    const found = await amiss();
-    if (found.length === 0 || Date.now() > deadline) return found;
-    await new Promise((resolve) => setTimeout(resolve, 500));
-  }
-}
-
-/** Describes the difference if lines are missing or there are too many; otherwise, returns an empty list. */
-export function missing(wanted: string[], found: string[]): string[] {
-  const absent = wanted.filter((line) => !found.includes(line)).map((line) => `not there: ${line}`);
-  return absent.length > 0 || found.length > wanted.length ? [...absent, `found ${found.join(', ')}`] : [];
-}

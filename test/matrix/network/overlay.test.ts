@@ -169,7 +169,7 @@ describe('a change of `encryptNetworks` and `ingressSubnet`', () => {
     });
     interrupted.child.kill('SIGINT');
     await interrupted.status;
-    expect(await machines.services(1)).toContain('shop_web 0/0');
+    expect(await machines.run(1, "docker service ls --filter name=shop_web --format '{{.Replicas}}'")).toEqual(['0/0']);
     succeed(await up());
     expect(await placesOfTasks()).toEqual(places);
     expect(await starts()).toHaveLength(1);

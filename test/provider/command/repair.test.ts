@@ -8,7 +8,7 @@ import { succeed } from '../../support/story/result';
 import { DATABASE_STACKS } from '../../support/probes/database';
 import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
-import { lasting, missing } from '../../support/reliability';
+import { eventually } from '../../support/story/eventually';
 
 const NAME = 'e2e-repair';
 const PANIC = ['panic: bad page', 'github.com/moby/swarmkit/v2/agent.(*worker).Init()'];
@@ -22,11 +22,10 @@ async function breakDocker(name: string, startError: string[]): Promise<void> {
   const machine = simulation.machine(name);
   machine.startError = startError;
   machine.setEngine('down');
-  const state = (): string[] => {
+  await eventually(() => {
     simulation.swarm.settle();
-    return [machine.membership?.member.state ?? ''];
-  };
-  expect(await lasting(() => Promise.resolve(missing(['down'], state())))).toEqual([]);
+    expect(machine.membership?.member.state).toBe('down');
+  });
 }
 
 beforeAll(async () => {

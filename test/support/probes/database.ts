@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { labKeyFile, type LabMachine } from '../lab';
-import { lasting } from '../reliability';
+import { eventually } from '../story/eventually';
 
 export const DATABASE_STACKS = { shop: { compose: 'test/support/compose/database.yaml' } };
 
@@ -35,12 +35,11 @@ export class Database {
 
   /** Expects all rows, now and in every answer so far. */
   async expectRows(): Promise<void> {
-    const problems = await lasting(async () => {
-      const found = await this.ask('LLEN orders');
-      return found === this.rows ? [] : [`${found ?? 'no answer'} instead of ${this.rows} rows`];
+    await eventually(async () => {
+      expect(await this.ask('LLEN orders')).toBe(this.rows);
     });
     this.deleted = 0;
-    expect([...problems, ...this.wrongAnswers]).toEqual([]);
+    expect([...this.wrongAnswers]).toEqual([]);
   }
 
   /** Expects all rows, then adds 100, so that no older copy of the volume has them all. */

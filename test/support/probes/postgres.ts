@@ -1,6 +1,6 @@
 /** Writes and reads rows with psql, in the running task of a PostgreSQL service on lab machines. */
 import type { LabMachines } from '../story/machines';
-import { lasting } from '../reliability';
+import { eventually } from '../story/eventually';
 import { labImage } from '../story';
 
 /** The `VOLUME` of PostgreSQL 17, and the folder above it, which is the `VOLUME` of 18. */
@@ -65,13 +65,11 @@ export class PostgresRows {
     // Over TCP, which the entrypoint's temporary server doesn't accept.
     const psql = `psql --host 127.0.0.1 --username postgres -qAt --command "${statements}"`;
     const command = `for id in $(${containersOf(service)}); do docker exec $id ${psql} 2>&1 && echo answered; done; true`;
-    let lines: string[] = [];
-    const problems = await lasting(async () => {
-      lines = (await Promise.all(this.numbers.map((number) => this.machines.run(number, command)))).flat();
+    return eventually(async () => {
+      const lines = (await Promise.all(this.numbers.map((number) => this.machines.run(number, command)))).flat();
       const hasAnswered = lines.some((line) => line === 'answered' || line.startsWith('ERROR:'));
-      return hasAnswered ? [] : [`${service} doesn't answer`, ...lines];
+      if (!hasAnswered) throw new Error(`${service} doesn't answer:\n${lines.join('\n')}`);
+      return lines.filter((line) => line !== 'answered');
     });
-    expect(problems).toEqual([]);
-    return lines.filter((line) => line !== 'answered');
   }
 }

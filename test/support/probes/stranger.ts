@@ -1,8 +1,8 @@
 /** A computer in a lab's network that is no node, and tries a few ports of the lab's machines. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { eventually } from '../story/eventually';
 import { type LabMachines } from '../story/machines';
-import { lasting, missing } from '../reliability';
 
 const run = promisify(execFile);
 
@@ -85,9 +85,13 @@ export class Stranger {
   /** Expects that a node serves the TCP ports of ../compose/ports.yaml to itself, and only these to the stranger. */
   async expectOnly(number: number, open: readonly number[]): Promise<void> {
     const ask = 'for port in 6379 8081 8082; do timeout 3 bash -c "</dev/tcp/127.0.0.1/$port" || echo $port; done 2>&-';
-    expect(await lasting(() => this.machines.run(number, ask))).toEqual([]);
+    await eventually(async () => {
+      expect(await this.machines.run(number, ask)).toEqual([]);
+    });
     const wanted = open.map((port) => `${port}/tcp`);
-    expect(await lasting(async () => missing(wanted, await this.scan(number)), 60)).toEqual([]);
+    await eventually(async () => {
+      expect(new Set(await this.scan(number))).toEqual(new Set(wanted));
+    }, 60);
     // Not all versions of Docker, and neither ufw nor firewalld, let the open ports answer over IPv6.
     expect(wanted).toEqual(expect.arrayContaining(await this.scan(number, 6)));
   }

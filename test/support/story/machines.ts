@@ -113,26 +113,6 @@ export class LabMachines {
     return (await this.shell.run(this.get(number), command)).trim().split('\n').filter(Boolean);
   }
 
-  /**
-   * Returns the running tasks of each service, such as `web_web 3/3`. Unlike in `docker service ls`, tasks on machines
-   * that are down don't count.
-   * @param from number of a manager
-   */
-  async services(from: number): Promise<string[]> {
-    const lines = await this.run(from, "docker service ls --format '{{.Name}} {{.Replicas}}'");
-    const filter = '-f desired-state=running --no-trunc';
-    const format = '{{.Name}} {{.CurrentState}}';
-    const tasks = await this.run(
-      from,
-      `docker service ls -q | xargs -r docker service ps ${filter} --format '${format}'`,
-    );
-    return lines.map((line) => {
-      const [name = '', replicas = ''] = line.split(' ');
-      const running = tasks.filter((task) => task.startsWith(`${name}.`) && task.includes(' Running '));
-      return `${name} ${running.length}/${replicas.split('/')[1] ?? ''}`;
-    });
-  }
-
   async end(): Promise<void> {
     await this.shell.close();
     await lab(['down'], this.settings);
