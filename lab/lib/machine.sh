@@ -66,8 +66,11 @@ check_memory() {
       'lower MACHINE_MEMORY, or run fewer machines'
 }
 
-# kernel_start: boots the machine. Legacy terminals are off, as systemd would create a unit for each of the 512.
-# io_uring is off, as the kernel panics when a process with a ring forks, as Node.js 26 does.
+# Machines that release 0.6.0 has created keep Debian's kernel. This switches off what later kernels don't have: security
+# modules, 512 legacy terminals with a unit of systemd each, and io_uring.
+FOR_DEBIAN_KERNEL=(lsm= pty.legacy_count=0 sysctl.kernel.io_uring_disabled=2)
+
+# kernel_start: boots the machine.
 kernel_start() {
   local base size data=()
   check_memory
@@ -88,8 +91,7 @@ kernel_start() {
     taskset -c "$(first_processor)" env -C "$MACHINE_DIR" TMPDIR="$(memory_folder)" "$base/kernel/boot" \
     mem="${MACHINE_MEMORY}M" umid=kernel uml_dir="$MACHINE_DIR/" \
     ubda="$MACHINE_DIR/disk.cow,$base/root-$size.img" ubdbr="$MACHINE_DIR/seed.tar" "${data[@]}" \
-    root=/dev/ubda rw rootflags=barrier=0 con=null con0=null,fd:1 quiet lsm= pty.legacy_count=0 \
-    sysctl.kernel.io_uring_disabled=2 \
+    root=/dev/ubda rw rootflags=barrier=0 con=null con0=null,fd:1 quiet "${FOR_DEBIAN_KERNEL[@]}" \
     vec0:transport=tap,ifname="$(tap_of "$MACHINE_ADDRESS")",depth=128,gro=1,mac="$(mac_of "$MACHINE_ADDRESS")" \
     systemd.hostname="$MACHINE" systemd.machine_id="$(machine_id)" systemd.show_status=auto
 }

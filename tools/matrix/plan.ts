@@ -10,7 +10,7 @@ const UNMEASURED = 120;
 const ALONE = ['incidents', 'swarm'];
 
 /** Files with emulated processors, which take two hours by themselves. They run only on request, before a release. */
-const EMULATED = ['nftables', 'odroid', 'virtualbox-boot'];
+const EMULATED = ['odroid', 'virtualbox-boot'];
 
 /**
  * Selects the requested test files, or all but those with emulated processors.

@@ -1,4 +1,4 @@
-/** The faults of User-Mode Linux that lab/kernel fixes, on one machine. */
+/** What the patches in lab/kernel change, on one machine. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -27,8 +27,6 @@ const EXHAUST_MEMORY = `
     echo 300000 >$reserve; sleep 1; echo $usual >$reserve
   done`;
 
-const consoleLog = (): string => readFileSync(path.join(FOLDER, 'console.log'), 'utf8');
-
 describe('a machine of the lab', () => {
   let machine: LabMachine;
 
@@ -40,24 +38,33 @@ describe('a machine of the lab', () => {
 
   afterAll(() => lab(['down'], LAB));
 
+  /** Compiles lab-<name>.c, and runs it on the machine. */
+  function outputOf(program: string): Promise<string> {
+    const file = path.join(FOLDER, program);
+    execFileSync('cc', ['-static', '-O2', '-Wall', '-Werror', '-o', file, path.join(__dirname, `lab-${program}.c`)]);
+    return inMachine(machine, `cd /tmp && cat >${program} && chmod +x ${program} && ./${program}`, readFileSync(file));
+  }
+
+  const dropped = async (direction: 'rx' | 'tx'): Promise<number> =>
+    Number(await inMachine(machine, `cat /sys/class/net/vec0/statistics/${direction}_dropped`));
+
   it('keeps the AVX-512 registers of a process while another one or a signal handler runs', async () => {
-    const program = path.join(FOLDER, 'registers');
-    execFileSync('cc', ['-static', '-O2', '-Wall', '-Werror', '-o', program, path.join(__dirname, 'lab-registers.c')]);
-    const run = 'cat >/tmp/registers && chmod +x /tmp/registers && /tmp/registers';
-    expect(await inMachine(machine, run, readFileSync(program))).toBe('0\n');
+    expect(await outputOf('registers')).toBe('0\n');
   });
 
   it('gives a process the pages around one that it writes to', async () => {
-    const program = path.join(FOLDER, 'pages');
-    execFileSync('cc', ['-static', '-O2', '-Wall', '-Werror', '-o', program, path.join(__dirname, 'lab-pages.c')]);
-    const run = 'cat >/tmp/pages && chmod +x /tmp/pages && /tmp/pages';
-    expect(await inMachine(machine, run, readFileSync(program))).toBe('1111111111111110\n');
+    expect(await outputOf('pages')).toBe('1111111111111110\n');
+  });
+
+  it('lets a process read the kernel’s time without a system call, also after it was set', async () => {
+    await inMachine(machine, 'date -s tomorrow');
+    expect(await outputOf('clock')).toBe('in order\nread without a system call\n');
   });
 
   it('keeps its network when packets arrive while no memory is free', async () => {
     const sender = spawn('ip', ['netns', 'exec', NAMESPACE, process.execPath, '--eval', SEND]);
     await Promise.all([once(sender, 'close'), inMachine(machine, EXHAUST_MEMORY)]);
-    expect(consoleLog()).toContain('lab: dropped a packet: no free memory');
+    expect(await dropped('rx')).toBeGreaterThan(0);
     expect(await greeting(machine)).toMatch(/^SSH-/);
   });
 
@@ -70,7 +77,7 @@ describe('a machine of the lab', () => {
     setTap('down');
     await pause(1000);
     setTap('up');
-    expect(consoleLog()).toContain('lab: dropped a packet: Input/output error');
+    expect(await dropped('tx')).toBeGreaterThan(0);
     expect(await inMachine(machine, 'hostname')).toBe('m1\n');
   });
 });

@@ -1,4 +1,4 @@
-# Ports that no rule opens, all of one task on each node, as each takes the emulated board a minute.
+# Ports that no rule opens, all of one task on each node.
 services:
   web:
     image: registry.lab:5000/swarm/httpd:1

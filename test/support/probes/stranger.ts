@@ -36,6 +36,14 @@ const ask = () => {
 };
 for (let count = 0; count < 50; count++) ask();`;
 
+/** Prints what becomes of a connection to each of the TCP ports of a host, as JSON. */
+const KNOCK = `
+const [milliseconds, host, ...ports] = process.argv.slice(1);
+const results = Object.fromEntries(ports.map((port) => [port, 'dropped']));
+for (const port of ports)
+  net.connect(port, host, () => (results[port] = 'open')).on('error', () => (results[port] = 'refused'));
+setTimeout(() => { console.log(JSON.stringify(results)); process.exit(); }, milliseconds);`;
+
 export class Stranger {
   /** @param seconds that an answer may take */
   constructor(
@@ -80,6 +88,13 @@ export class Stranger {
       .filter(Boolean)
       .map(Number)
       .sort((one, other) => one - other);
+  }
+
+  /** Returns `open`, `refused` or `dropped` for each of these TCP ports of a machine. */
+  async knock(number: number, ports: readonly string[]): Promise<object> {
+    const { address } = this.machines.get(number);
+    const printed = await this.run(process.execPath, '-e', KNOCK, String(this.seconds * 1000), address, ...ports);
+    return JSON.parse(printed) as object;
   }
 
   /** Expects that a node serves the TCP ports of ../compose/ports.yaml to itself, and only these to the stranger. */
