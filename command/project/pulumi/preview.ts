@@ -43,7 +43,9 @@ export async function previewWithNotes(
   operation: 'up' | 'destroy' = 'up',
 ): Promise<Preview | undefined> {
   const command = operation === 'up' ? ['preview'] : ['destroy', '--preview-only'];
-  const passed = options.filter((option, index) => !NOT_FOR_PREVIEW.test(option) && options[index - 1] !== '--event-log');
+  const passed = options.filter(
+    (option, index) => !NOT_FOR_PREVIEW.test(option) && options[index - 1] !== '--event-log',
+  );
   const { status, stdout, stderr } = await project.awaitPulumi([
     ...command,
     '--stack',

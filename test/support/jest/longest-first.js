@@ -7,7 +7,6 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 
 /** Ends of their paths. */
 const FIRST = [
-  'e2e/database',
   'provider/package',
   'provider/compatibility/released',
   'provider/compatibility/released-aliases',

@@ -7,7 +7,7 @@ const ALL = ['dev', 'quorum', 'storage'];
 
 describe('the test files of make test-all', () => {
   it('have a name each: of two with the same name, only one would run', () => {
-    expect(testFiles().get('database')).toBe('test/e2e/database.test.ts');
+    expect(testFiles().get('database')).toBe('test/matrix/data/database.test.ts');
     expect(() => testFiles(['test/e2e', 'test/e2e'])).toThrow('have the same name');
   });
 

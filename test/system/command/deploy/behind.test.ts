@@ -1,4 +1,4 @@
-/** What `up` and `preview` do in a checkout that is behind. test/provider/command/second-checkout.test.ts has the real Pulumi. */
+/** What `up` and `preview` do in a checkout that is behind. test/matrix/command/second-checkout.test.ts has the real Pulumi. */
 import { Clone } from '../../../support/command/clone';
 import { needs } from '../../../support/needs';
 import { answering } from '../../../support/command/terminal';

@@ -61,7 +61,10 @@ it('passes further options on to Pulumi', () => {
 
 it.each(['--event-log events.json', '--event-log=events.json'])('passes %s to no preview', (option) => {
   clone.environment('home', 'confirm: true');
-  clone.deploy('home', { version: 3, checkpoint: { latest: { resources: [{ urn: 'shop', type: 'swarm:index:Stack' }] } } });
+  clone.deploy('home', {
+    version: 3,
+    checkpoint: { latest: { resources: [{ urn: 'shop', type: 'swarm:index:Stack' }] } },
+  });
   clone.command(`up home -- ${option} --target some-urn`);
   expect(clone.takeCalls()[0]).toMatch(/^preview --stack home --target some-urn --show-sames/);
 });

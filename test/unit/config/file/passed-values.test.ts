@@ -1,4 +1,4 @@
-/** `{ fromEnvironment: NAME }`; test/provider/command/values-from-ci.test.ts deploys it. */
+/** `{ fromEnvironment: NAME }`; test/matrix/command/values-from-ci.test.ts deploys it. */
 import * as pulumi from '@pulumi/pulumi';
 import { merge } from '../../../../config/file/merge';
 import { SUBSTITUTES_VARIABLE } from '../../../../config/file/references';

@@ -1,12 +1,12 @@
 /**
- * A database without a constraint keeps its rows, on two machines with a sudo login. test/matrix/data adds faults.
+ * A database without a constraint keeps its rows, on two machines with a sudo login.
  * @steps
  */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { labKeyFile } from '../support/lab';
-import { Database, databaseBackup } from '../support/probes/database';
-import { labSwarm, succeed } from '../support/story';
+import { labKeyFile } from '../../support/lab';
+import { Database, databaseBackup } from '../../support/probes/database';
+import { labSwarm, succeed } from '../../support/story';
 
 const ADD_USER = `
   apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
@@ -20,7 +20,7 @@ let database: Database;
 beforeAll(async () => {
   await Promise.all([1, 2].map((number) => machines.run(number, ADD_USER)));
   project.set('ssh', { user: 'deploy', privateKeyFile: labKeyFile, sudo: true, sudoPassword: 'of-a-test' });
-  project.setStack('shop', readFileSync(path.join(__dirname, '../support/compose/database.yaml'), 'utf8'));
+  project.setStack('shop', readFileSync(path.join(__dirname, '../../support/compose/database.yaml'), 'utf8'));
   // The database starts on the worker.
   project.set(['nodes', 0, 'availability'], 'pause');
   succeed(await project.up());
