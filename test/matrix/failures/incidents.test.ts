@@ -33,9 +33,20 @@ const SHOP = {
 const IN_DATABASE = 'docker exec $(docker ps -q -f name=shop_db)';
 
 const STOP_DOCKER = 'systemctl stop docker.socket docker';
+/**
+ * Overwrites 16 bytes inside the first large record. Docker 29 takes a damaged length of a record for the end of the log,
+ * and starts without the rest. Each record begins with 8 bytes, for its size and padding (etcd, wal/encoder.go).
+ */
 const DAMAGE_RAFT_LOG = `${STOP_DOCKER}
 for log in /var/lib/docker/swarm/raft/wal-v3-encrypted/*.wal; do
-  head -c 2000 /dev/zero | tr '\\0' x | dd of=$log bs=1 seek=4000 conv=notrunc status=none
+  perl -e 'open LOG, "+<", shift;
+    while (read LOG, $frame, 8) {
+      ($size, $padding) = unpack "Vx3C", $frame;
+      last if $size > 200;
+      seek LOG, $size + $padding % 8, 1;
+    }
+    seek LOG, 100, 1;
+    print LOG "x" x 16' $log
 done
 systemctl start docker`;
 

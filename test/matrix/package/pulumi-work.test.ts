@@ -19,12 +19,11 @@ volumes:
 
 const { machines, project, swarm } = labSwarm({ ports: [8081] });
 
-beforeAll(async () => {
+beforeAll(() => {
   project.write('index.js', readFileSync(OPTIONS_PROGRAM, 'utf8'));
   project.write('shape.json', '{}');
   project.set('hosts.firewall.allow', [{ port: 8081 }]);
   project.setStack('shop', SHOP);
-  succeed(await project.pulumi('stack init'));
 });
 
 it('refuses to start beside a paused Redis with `restart: always`, and prints a fix that lasts', async () => {

@@ -15,9 +15,14 @@ const SHOP = {
     idle: { image: IMAGE, stop_grace_period: '1s' },
   },
 };
-/** Looks for secrets of a swarm in the arguments of processes, for some seconds; written so that it doesn't find itself. */
-const FIND_SECRETS =
-  "for i in $(seq 15); do grep -laE '[S]WMTKN|[S]WMKEY' /proc/[0-9]*/cmdline 2>/dev/null; sleep 0.2; done; true";
+/**
+ * Looks for secrets of a swarm in the arguments of processes, for three seconds; written so that it doesn't find itself.
+ * It is one process, as starting grep five times a second takes most of a machine's processor.
+ */
+const FIND_SECRETS = `perl -l -0777 -e 'for (1 .. 15) {
+  for $file (glob "/proc/[0-9]*/cmdline") { print $file if open(FILE, $file) && <FILE> =~ /[S]WMTKN|[S]WMKEY/ }
+  select undef, undef, undef, 0.2;
+}'`;
 
 const { machines, project, swarm } = labSwarm({ managers: 3, workers: 1, ports: [8080] });
 /** The nodes of the environment file, by the number of their machine. */
@@ -176,7 +181,8 @@ it('is unlocked after all its managers were restarted at once', async () => {
   const managers = withRole('manager');
   await Promise.all(managers.map((number) => machines.run(number, 'systemctl restart docker')));
   expect(await Promise.all(managers.map(stateOf))).toEqual(['locked', 'locked', 'locked']);
-  expect(changesOf(succeed(await up('--refresh')))).toEqual(['update Cluster production']);
+  // The refresh can't read the stack, so the run checks its services afterwards.
+  expect(changesOf(succeed(await up('--refresh')))).toEqual(['update Cluster production', 'update Stack shop']);
   await expectAsInFile();
 });
 
@@ -192,6 +198,7 @@ describe('after its leader has died', () => {
     project.set('stacks.shop.services.web.replicas', 3);
     // Docker can't recover a swarm with autolock from lost quorum, which follows below.
     project.set('cluster.autolock', false);
+    project.set('cluster.rotateUnlockKey', undefined);
     succeed(await up('--refresh'));
     expect(await swarm.tasks('shop_web')).toHaveLength(3);
   });

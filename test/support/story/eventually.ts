@@ -4,11 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export async function eventually<T>(check: () => T | Promise<T>, seconds = 180): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {
+    const begin = Date.now();
     try {
       return await check();
     } catch (error) {
       if (Date.now() > deadline) throw error;
     }
-    await sleep(500);
+    // A slow check takes the processor from what it waits for, so it pauses longer.
+    await sleep(Math.min(2000, 500 + 2 * (Date.now() - begin)));
   }
 }

@@ -22,6 +22,7 @@ const SETTINGS = ['config', 'swarm:environment'];
 export class Project extends Installation {
   readonly environment = 'production';
   private ownVariables: Record<string, string> = {};
+  private hasStack = false;
 
   /**
    * Returns one of several projects in the folders of an installation, which {@link createFolder} then writes. They share
@@ -120,11 +121,17 @@ export class Project extends Installation {
   }
 
   /**
-   * Runs plain Pulumi, as in `pulumi('up --yes --skip-preview')` or `pulumi('preview --refresh')`.
+   * Runs plain Pulumi, as in `pulumi('up --yes --skip-preview')` or `pulumi('preview --refresh')`. Creates the
+   * stack if there is none.
    * @param onEvent gets each event during the run, as for a fault in the middle of a step
    */
   pulumi(words: string, variables: Record<string, string> = {}, onEvent?: EventListener): Promise<Run> {
-    const line = `eval "$(npx pulumi-swarm env)" && pulumi ${words} --stack ${this.environment} --non-interactive`;
+    const commands = this.hasStack ? [words] : ['stack select --create', words];
+    this.hasStack = true;
+    const line = [
+      'eval "$(npx pulumi-swarm env)"',
+      ...commands.map((command) => `pulumi ${command} --stack ${this.environment} --non-interactive`),
+    ].join(' && ');
     return this.withEvents(line, { ...variables, ...EventLog.variables }, onEvent);
   }
 
