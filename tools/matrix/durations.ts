@@ -35,7 +35,7 @@ export const DURATIONS: Durations = {
   hosts: 200,
   https: 750,
   'image-transfer': 330,
-  incidents: 800,
+  incidents: 720,
   'init-from': 220,
   installers: 450,
   'kept-data': 750,
