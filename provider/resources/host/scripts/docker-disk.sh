@@ -115,6 +115,9 @@ if mountpoint -q "$containerd" || is_empty "$containerd"; then
   mount_for containerd "$DOCKER_DISK_MOUNT/containerd-root" "$containerd" none bind
 fi
 case $DOCKER_DISK_FILESYSTEM in
-  ext4) resize2fs "$volume" >/dev/null ;;
+  ext4)
+    answer=$(resize2fs "$volume" 2>&1) ||
+      stop "its file system can't be enlarged: $(paste -sd ' ' <<<"$answer")" "check that this works: resize2fs $volume"
+    ;;
   xfs) xfs_growfs "$DOCKER_DISK_MOUNT" >/dev/null ;;
 esac

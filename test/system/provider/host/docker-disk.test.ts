@@ -158,6 +158,11 @@ describe('the disk for Docker', () => {
     root.install('resize2fs', 'exit 0');
   });
 
+  it('names the reason why its file system can’t be enlarged', () => {
+    root.install('resize2fs', 'echo "Device or resource busy" >&2; exit 1');
+    expect(apply()).toMatchObject({ status: 1, stderr: expect.stringContaining('Device or resource busy') as string });
+  });
+
   it('is mounted where Docker and containerd have their data, and neither starts without', () => {
     expect(apply()).toEqual(SILENT_SUCCESS);
     const [dataUnit = ''] = mountUnits().filter((name) => name !== 'var-lib-containerd.mount');
