@@ -122,7 +122,7 @@ export class Project extends Installation {
 
   /**
    * Runs plain Pulumi, as in `pulumi('up --yes --skip-preview')` or `pulumi('preview --refresh')`. Creates the
-   * stack if there is none.
+   * stack if it doesn't exist yet.
    * @param onEvent gets each event during the run, as for a fault in the middle of a step
    */
   pulumi(words: string, variables: Record<string, string> = {}, onEvent?: EventListener): Promise<Run> {
